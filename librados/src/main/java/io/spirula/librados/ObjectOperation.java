@@ -99,11 +99,14 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
     }
 
     static ObjectOp xattr(OsdOpCode code, String name, Bytes value, int comparison, int mode) {
-        Bytes n = Bytes.of(name);
+        return xattr(code, Bytes.of(name), value, comparison, mode);
+    }
+
+    static ObjectOp xattr(OsdOpCode code, Bytes name, Bytes value, int comparison, int mode) {
         return new ObjectOp(
                 code,
-                new ObjectOpArgs.Xattr(n.size(), value.size(), comparison, mode),
-                value.isEmpty() ? n : Bytes.concat(List.of(n, value)));
+                new ObjectOpArgs.Xattr(name.size(), value.size(), comparison, mode),
+                value.isEmpty() ? name : Bytes.concat(List.of(name, value)));
     }
 
     static ObjectOp extent(OsdOpCode code, long offset, long length, Bytes data) {

@@ -133,6 +133,11 @@ public final class RadosInternals {
                 OsdOpCode.WRITE, new ObjectOpArgs.Extent(0, 0, sizeBytes, Integer.MAX_VALUE), Bytes.EMPTY));
     }
 
+    /** Adds a step like {@link WriteOperation#setXattr}, with a name that need not be UTF-8. */
+    public static void setXattr(WriteOperation operation, Bytes name, Bytes value) {
+        operation.add(ObjectOperation.xattr(OsdOpCode.SETXATTR, name, value, 0, 0));
+    }
+
     /** Lists striped objects like {@link Striper#objects}, with their namespaces and locator keys. */
     public static Stream<ListedObject> stripedObjects(IoCtx io) {
         return io.striper().listing();

@@ -25,10 +25,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /** The commands that read and write an object's data. */
 final class ObjectDataCommands {
     private static final long DEFAULT_BLOCK = 4 << 20;
+    private static final int OMAP_BATCH = 512;
     /** The number of blocks of one object that are in flight concurrently. */
     static final int MAX_BLOCKS_IN_FLIGHT = 4;
 
@@ -187,8 +190,8 @@ final class ObjectDataCommands {
     }
 
     /**
-     * Copies an object's data, attributes and omap through the client. The target is emptied first, so it must not be
-     * the source.
+     * Copies an object's data, attributes and omap through the client. The target is replaced, so it must not be the
+     * source.
      */
     static void copy(IoCtx from, Bytes source, IoCtx to, Bytes target) {
         ReadOperation read = new ReadOperation();
@@ -196,19 +199,18 @@ final class ObjectDataCommands {
         Step<Map<Bytes, Bytes>> xattrs = read.xattrs();
         Step<Bytes> header = read.omapHeader();
         OperationResult found = from.operate(source, read);
-        WriteOperation first = new WriteOperation().writeFull(Bytes.EMPTY).clearOmap();
-        found.get(xattrs).forEach((name, value) -> first.setXattr(name.utf8(), value));
-        if (!found.get(header).isEmpty()) {
-            first.setOmapHeader(found.get(header));
-        }
-        Map<Bytes, Bytes> omap = from.omap(source);
-        if (!omap.isEmpty()) {
-            first.setOmap(omap);
-        }
-        to.operate(target, first);
+        ObjectReplacement copy = new ObjectReplacement(
+                to, target, new WriteOperation().create(false).remove().create(false));
+        found.get(xattrs).forEach(copy::setXattr);
+        copy.setOmapHeader(found.get(header));
+        from.omapEntries(source)
+                .gather(Gatherers.windowFixed(OMAP_BATCH))
+                .forEach(some ->
+                        copy.setOmap(some.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
         long size = found.get(stat).size();
         for (long at = 0; at < size; at += DEFAULT_BLOCK) {
-            to.write(target, at, from.read(source, at, (int) Math.min(DEFAULT_BLOCK, size - at)));
+            copy.write(at, from.read(source, at, (int) Math.min(DEFAULT_BLOCK, size - at)));
         }
+        copy.finish();
     }
 }

@@ -111,8 +111,9 @@ final class ObjectUpload {
             storedBytes += data.size();
         } else {
             awaitAllBut(ObjectDataCommands.MAX_BLOCKS_IN_FLIGHT - 1);
-            // As in Ceph, the first block replaces the object.
-            inFlight.addLast(new Block(offset == 0 ? object.writeFull(data) : object.write(offset, data), data.size()));
+            // As in Ceph, the first block replaces the object, unless an offset is given.
+            boolean replaces = offset == 0 && session.arguments().find("offset") == null;
+            inFlight.addLast(new Block(replaces ? object.writeFull(data) : object.write(offset, data), data.size()));
         }
     }
 

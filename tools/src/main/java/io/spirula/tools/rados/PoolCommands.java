@@ -5,6 +5,7 @@ import static io.spirula.tools.rados.RadosInvocation.fetch;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.JsonFormatter;
+import io.spirula.common.maps.pool.PgPool;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.RadosInternals;
@@ -126,16 +127,20 @@ final class PoolCommands {
         while (objects.hasNext()) {
             ListedObject o = objects.next();
             if (inFlight.size() == MAX_REMOVALS_IN_FLIGHT) {
-                RadosCalls.await(inFlight.removeFirst());
+                removed += awaitRemoval(inFlight.removeFirst());
             }
             inFlight.addLast(io.withNamespace(o.namespace())
                     .withLocatorKey(o.locatorKey())
                     .async()
                     .remove(o.name()));
-            removed++;
         }
-        inFlight.forEach(RadosCalls::await);
+        removed += inFlight.stream().mapToInt(PoolCommands::awaitRemoval).sum();
         return "Removed " + removed + (removed == 1 ? " object" : " objects");
+    }
+
+    /** Returns the number of removed objects, which is 0 for a deleted object that is listed for its snapshots. */
+    private static int awaitRemoval(CompletableFuture<Void> removal) {
+        return RadosCalls.orNull(() -> RadosCalls.await(removal.thenApply(_ -> true))) == null ? 0 : 1;
     }
 
     static void cppool(RadosInvocation s) {
@@ -143,6 +148,11 @@ final class PoolCommands {
         IoCtx to = s.rados().ioCtx(s.words().get(1));
         if (to.poolId() == from.poolId()) {
             throw new CommandFailed("cannot copy pool into itself");
+        }
+        PgPool pool = RadosInternals.latestOsdMap(s.rados()).pool(from.poolId());
+        if (pool != null && pool.isUnmanagedSnapsMode() && !s.arguments().has("--yes-i-really-mean-it")) {
+            throw new CommandFailed("pool " + from.poolName() + " has self-managed snapshots, such as those of RBD"
+                    + " images, which the copy would lack; pass --yes-i-really-mean-it to copy it without them");
         }
         from.withAllNamespaces().objects().forEach(o -> {
             IoCtx source = from.withNamespace(o.namespace()).withLocatorKey(o.locatorKey());

@@ -11,14 +11,15 @@ import io.spirula.librados.OperationResult;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.mgr.client.RadosCalls;
+import io.spirula.tools.AtomicFile;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -42,9 +43,7 @@ final class PoolExport {
                 }
                 return;
             }
-            try (OutputStream out = Files.newOutputStream(Path.of(file))) {
-                export(s.io(), out);
-            }
+            AtomicFile.write(Path.of(file), out -> export(s.io(), out));
         } catch (NoSuchFileException e) {
             throw new CommandFailed("Error opening '" + file + "': " + OutputFormats.error(Errno.ENOENT));
         } catch (IOException e) {
@@ -94,8 +93,8 @@ final class PoolExport {
             offset += data.size();
             block = data.size() < BLOCK ? Bytes.EMPTY : io.read(object.name(), offset, BLOCK);
         }
-        Consumer<Encoder> attributes =
-                body -> body.map(found.get(xattrs), (k, o) -> o.bytes(Bytes.of("_" + k.utf8())), (v, o) -> o.bytes(v));
+        Consumer<Encoder> attributes = body -> body.map(
+                found.get(xattrs), (k, o) -> o.bytes(Bytes.concat(List.of(Bytes.of("_"), k))), (v, o) -> o.bytes(v));
         dump.section(PoolDumpFile.XATTRS, 1, attributes);
         dump.section(PoolDumpFile.OMAP_HEADER, 1, body -> body.bytes(found.get(omapHeader)));
         ReadOperation.OmapPage page = found.get(firstPage);

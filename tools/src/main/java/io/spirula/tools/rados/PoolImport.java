@@ -27,8 +27,6 @@ import java.util.Map;
  * tools/rados/RadosImport.cc. Unlike there, an object of up to 4 MiB replaces the existing one atomically.
  */
 final class PoolImport {
-    /** The number of bytes after which the collected changes of an object are written. */
-    private static final long MAX_CHANGE = 4 << 20;
     /** The namespace of objects that OSDs keep for themselves. Ceph: osd_hit_set_namespace. */
     private static final Bytes INTERNAL = Bytes.of(".ceph-internal");
 
@@ -134,29 +132,22 @@ final class PoolImport {
 
     /** Reads an object's sections from the dump, and writes them to the pool if {@code isWritten} is set. */
     private void contents(IoCtx io, Bytes object, WriteOperation start, boolean isWritten) throws IOException {
-        WriteOperation changes = start;
-        long size = 0;
+        ObjectReplacement changes = new ObjectReplacement(io, object, start);
         for (PoolDumpFile.Section section = dump.next();
                 section.type() != PoolDumpFile.OBJECT_END;
                 section = dump.next()) {
             if (section.type() < PoolDumpFile.DATA || section.type() > PoolDumpFile.OMAP) {
                 skip(section);
             } else if (isWritten) {
-                if (size > 0 && size + section.body().size() > MAX_CHANGE) {
-                    io.operate(object, changes);
-                    changes = new WriteOperation();
-                    size = 0;
-                }
                 add(section, changes);
-                size += section.body().size();
             }
         }
         if (isWritten) {
-            io.operate(object, changes);
+            changes.finish();
         }
     }
 
-    private static void add(PoolDumpFile.Section section, WriteOperation changes) {
+    private static void add(PoolDumpFile.Section section, ObjectReplacement changes) {
         new Decoder(section.body()).struct(1, (in, version) -> {
             switch (section.type()) {
                 case PoolDumpFile.DATA -> {
@@ -167,15 +158,10 @@ final class PoolImport {
                     entries(in).forEach((name, value) -> {
                         // Those of placement groups include the OSD's own attributes.
                         if (name.size() > 1 && name.get(0) == '_') {
-                            changes.setXattr(name.slice(1, name.size() - 1).utf8(), value);
+                            changes.setXattr(name.slice(1, name.size() - 1), value);
                         }
                     });
-                case PoolDumpFile.OMAP_HEADER -> {
-                    Bytes header = in.bytes();
-                    if (!header.isEmpty()) {
-                        changes.setOmapHeader(header);
-                    }
-                }
+                case PoolDumpFile.OMAP_HEADER -> changes.setOmapHeader(in.bytes());
                 default -> changes.setOmap(entries(in));
             }
             return section;

@@ -34,6 +34,9 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
      */
     private static final Set<String> UNSUPPORTED = Set.of("--obj-name-file", "--omap-key-file", "--pgid");
 
+    /** The commands that delete or replace objects anywhere in a pool. No option restricts them to a part of it. */
+    private static final Set<String> WHOLE_POOL = Set.of("purge", "rmpool", "cppool", "import");
+
     static RadosArguments parse(List<String> arguments) {
         Map<String, String> values = new HashMap<>();
         Set<String> flags = new HashSet<>();
@@ -66,6 +69,14 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
         for (String flag : List.of("--dry-run", "--no-overwrite")) {
             if (has(flag) && !words.getFirst().equals("import")) {
                 throw new CommandFailed("rados: " + flag + " works only with import");
+            }
+        }
+        if (WHOLE_POOL.contains(words.getFirst())) {
+            for (String option : List.of("namespace", "object-locator", "prefix", "snap", "snapid")) {
+                if (find(option) != null) {
+                    throw new CommandFailed(
+                            "rados: " + words.getFirst() + " acts on a whole pool, and does not take --" + option);
+                }
             }
         }
         for (String word : given.stream().takeWhile(w -> !w.equals("--")).toList()) {
