@@ -130,7 +130,7 @@ public final class EventQueue implements ObjectChangeObserver {
      * For each topic ARN, a future that completes when the topic's latest event has been handed to the sender. The next
      * event waits for this future, so events stay in order although the topic's metadata is read asynchronously.
      */
-    private final Map<String, CompletableFuture<?>> lastStarts = new HashMap<>();
+    private final Map<String, CompletableFuture<Void>> lastStarts = new HashMap<>();
 
     private long heldBytes;
     private int active;
@@ -300,13 +300,19 @@ public final class EventQueue implements ObjectChangeObserver {
      */
     private CompletableFuture<Void> withTopic(String arn, Function<@Nullable Topic, CompletableFuture<Void>> step) {
         CompletableFuture<@Nullable Topic> topic = topics.find(java.util.Objects.requireNonNull(Arn.parse(arn)));
-        CompletableFuture<CompletableFuture<Void>> started = lastStarts
-                .getOrDefault(arn, topic)
-                .handle((_, _) -> topic) // The earlier step reports its own failure.
-                .thenCompose(read -> read)
-                .thenApply(step);
-        lastStarts.put(arn, started);
-        return started.whenComplete((_, _) -> lastStarts.remove(arn, started)).thenCompose(ended -> ended);
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> earlier = lastStarts.put(arn, started);
+        Runnable releaseNext = () -> {
+            lastStarts.remove(arn, started);
+            started.complete(null);
+        };
+        return (earlier == null ? topic : earlier.thenCompose(_ -> topic))
+                .thenCompose(read -> {
+                    CompletableFuture<Void> ended = step.apply(read);
+                    releaseNext.run();
+                    return ended;
+                })
+                .whenComplete((_, _) -> releaseNext.run()); // The topic's lookup or the step may have thrown.
     }
 
     private static Duration timeToLive(Topic topic) {
