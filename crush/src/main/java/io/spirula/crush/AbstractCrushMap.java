@@ -398,17 +398,17 @@ public abstract sealed class AbstractCrushMap permits CrushMap, CrushEditor {
      * @param type the name of the bucket's type
      * @param name the bucket's name
      */
-    public record Location(String type, String name) {}
+    public record AncestorBucket(String type, String name) {}
 
     /** Returns the buckets above an item, from its parent up to the root. */
-    public final List<Location> fullLocation(int item) {
-        List<Location> path = new ArrayList<>();
+    public final List<AncestorBucket> fullLocation(int item) {
+        List<AncestorBucket> path = new ArrayList<>();
         if (itemName(item) == null) {
             return path;
         }
         Bucket parent = parent(item);
         while (parent != null && path.size() <= buckets.size()) {
-            path.add(new Location(
+            path.add(new AncestorBucket(
                     java.util.Objects.requireNonNullElse(typeName(parent.type()), ""),
                     java.util.Objects.requireNonNullElse(itemName(parent.id()), "")));
             parent = parent(parent.id());

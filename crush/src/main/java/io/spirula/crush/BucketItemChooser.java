@@ -1,8 +1,8 @@
 package io.spirula.crush;
 
 import io.spirula.crush.hash.CrushHash;
-import io.spirula.crush.hash.CrushHashPair;
 import io.spirula.crush.hash.CrushLn;
+import io.spirula.crush.hash.TwoAtOnceCrushHash;
 import java.util.Arrays;
 
 /** Chooses one item of a CRUSH bucket with the bucket's algorithm. Not thread-safe. Ceph: crush_bucket_choose. */
@@ -105,7 +105,7 @@ final class BucketItemChooser {
         }
         int i = 0;
         for (; i + 1 < n; i += 2) {
-            int pair = CrushHashPair.hash(x, ids[from + i], ids[from + i + 1], r);
+            int pair = TwoAtOnceCrushHash.hash(x, ids[from + i], ids[from + i + 1], r);
             draws[i] = pair & 0xffff;
             draws[i + 1] = pair >>> 16;
         }

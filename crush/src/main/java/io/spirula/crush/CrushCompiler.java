@@ -65,7 +65,7 @@ public final class CrushCompiler {
             switch (statement) {
                 case CrushStatement.Tunable tunable -> tunable(tunable);
                 case CrushStatement.Device device -> device(device);
-                case CrushStatement.Type type -> {
+                case CrushStatement.BucketTypeDefinition type -> {
                     typeIds.put(type.name(), number(type.id()));
                     map.setTypeName(number(type.id()), type.name());
                 }
@@ -300,8 +300,9 @@ public final class CrushCompiler {
         return switch (step) {
             case Step.Take take -> RuleStep.take(taken(rule, take));
             case Step.Emit emit -> RuleStep.emit();
-            case Step.Set set ->
-                RuleStep.set(RuleStep.SET_CHOOSE_TRIES + Step.Set.NAMES.indexOf(set.what()), number(set.value()));
+            case Step.SetTunableStep set ->
+                RuleStep.set(
+                        RuleStep.SET_CHOOSE_TRIES + Step.SetTunableStep.NAMES.indexOf(set.what()), number(set.value()));
             case Step.ChooseMsr choose ->
                 RuleStep.choose(RuleStep.CHOOSE_MSR, number(choose.count()), typeId(rule, choose.type()));
             case Step.Choose choose -> {

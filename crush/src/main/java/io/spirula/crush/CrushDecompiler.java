@@ -201,7 +201,7 @@ public final class CrushDecompiler {
     /** Writes a {@code set_*} step of a rule. As in Ceph, writes nothing for an unknown step. */
     private void set(RuleStep step) {
         if (step.op() >= RuleStep.SET_CHOOSE_TRIES && step.op() <= RuleStep.SET_MSR_COLLISION_TRIES) {
-            String name = Step.Set.NAMES.get(step.op() - RuleStep.SET_CHOOSE_TRIES);
+            String name = Step.SetTunableStep.NAMES.get(step.op() - RuleStep.SET_CHOOSE_TRIES);
             out.append("\tstep " + name + " " + step.arg1() + "\n");
         }
     }

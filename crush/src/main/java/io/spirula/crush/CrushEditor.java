@@ -409,14 +409,14 @@ public final class CrushEditor extends AbstractCrushMap {
      * @return the rule's number
      */
     public int addSimpleRule(String name, String root, String type, String deviceClass, String mode, int ruleType) {
-        return addSimpleRule(new SimpleRule(name, root, type, deviceClass, mode, ruleType));
+        return addSimpleRule(new SimpleRuleParameters(name, root, type, deviceClass, mode, ruleType));
     }
 
     /**
      * Adds a rule that spreads replicas or shards over failure domains, and returns its number. That is the lowest
      * number that is in use neither as a rule number nor as a ruleset.
      */
-    public int addSimpleRule(SimpleRule simple) {
+    public int addSimpleRule(SimpleRuleParameters simple) {
         return simple.addTo(this);
     }
 

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * Maps an input number to an ordered list of devices by a rule, with exactly the results of Ceph's src/crush/mapper.c.
- * Immutable, and may be shared between threads. Each thread uses its own {@link CrushWorkspace}; a mapping then
+ * Immutable, and may be shared between threads. Each thread uses its own {@link CrushRuleExecutor}; a mapping then
  * allocates no memory.
  */
 public final class CrushMapper {
@@ -23,8 +23,8 @@ public final class CrushMapper {
         return map;
     }
 
-    public CrushWorkspace newWorkspace() {
-        return new CrushWorkspace(flat);
+    public CrushRuleExecutor newWorkspace() {
+        return new CrushRuleExecutor(flat);
     }
 
     /**
@@ -39,7 +39,7 @@ public final class CrushMapper {
      * @param workspace a workspace of this mapper that no other thread uses
      * @return the number of devices in the result
      */
-    public int map(int rule, int x, int size, int[] result, int[] weights, long pool, CrushWorkspace workspace) {
+    public int map(int rule, int x, int size, int[] result, int[] weights, long pool, CrushRuleExecutor workspace) {
         if (workspace.flat != flat) {
             throw new IllegalArgumentException("the workspace belongs to another mapper");
         }

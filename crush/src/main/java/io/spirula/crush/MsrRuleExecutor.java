@@ -5,7 +5,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Executes the rules that place several devices in each failure domain (multi-step retry, MSR). Each
- * {@link CrushWorkspace} has its own. Ceph: crush_msr_do_rule.
+ * {@link CrushRuleExecutor} has its own. Ceph: crush_msr_do_rule.
  *
  * <p>A rule has blocks of the form take, choosemsr..., emit. For example, {@code choosemsr 3 type host} and
  * {@code choosemsr 2 type osd} divide six positions of the result into three strides, one for each host, and each
@@ -21,7 +21,7 @@ import java.util.function.IntPredicate;
  * </ul>
  */
 final class MsrRuleExecutor {
-    private static final int UNDEFINED = CrushWorkspace.UNDEFINED;
+    private static final int UNDEFINED = CrushRuleExecutor.UNDEFINED;
     /** The maximum number of devices that one take..emit block of an MSR rule may request. */
     private static final int MAX_WIDTH = 1 << 24;
 

@@ -14,7 +14,7 @@ class CrushMapperCorpusTest {
     void everyMappingMatchesUpstream(String name) {
         CrushMap map = Corpus.map(name);
         CrushMapper mapper = new CrushMapper(map);
-        CrushWorkspace workspace = mapper.newWorkspace();
+        CrushRuleExecutor workspace = mapper.newWorkspace();
         int size = 0;
         int[] weights = new int[0];
         int[] result = new int[64];

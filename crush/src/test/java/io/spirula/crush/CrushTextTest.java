@@ -75,7 +75,7 @@ class CrushTextTest {
                 	step emit
                 }
                 """;
-        String map = CrushDecompiler.decompile(SimpleCrushMap.of(3)).replace("# end crush map\n", "");
+        String map = CrushDecompiler.decompile(InitialCrushMap.of(3)).replace("# end crush map\n", "");
         String text = "tunable msr_descents 70\n" + map + "rule wide {\n\tid 1\n\ttype msr_indep\n" + steps;
 
         CrushMap compiled = CrushCompiler.compile(text, "map.txt");

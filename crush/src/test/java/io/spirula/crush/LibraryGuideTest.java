@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LibraryGuideTest {
     @Test
     void theExamplesOfTheGuideWork() {
-        CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
+        CrushEditor editor = new CrushEditor(InitialCrushMap.of(0));
         for (int osd = 0; osd < 12; osd++) {
             editor.insertItem(osd, 1.0f, "osd." + osd, Map.of("host", "host" + osd / 3, "root", "default"), true);
         }
@@ -23,7 +23,7 @@ class LibraryGuideTest {
         assertThat(CrushDecompiler.decompile(same)).isEqualTo(CrushDecompiler.decompile(built));
 
         CrushMapper mapper = new CrushMapper(built);
-        CrushWorkspace workspace = mapper.newWorkspace();
+        CrushRuleExecutor workspace = mapper.newWorkspace();
         int[] in = new int[built.maxDevices()];
         Arrays.fill(in, 0x10000);
         int[] devices = new int[3];
@@ -40,9 +40,9 @@ class LibraryGuideTest {
     @ValueSource(ints = {1, 5})
     void theSimpleMapMatchesUpstream(int osds) {
         byte[] upstream = Corpus.resource("/osdmap/simple-" + osds + ".bin.gz");
-        assertThat(CrushDecompiler.decompile(SimpleCrushMap.of(osds)))
+        assertThat(CrushDecompiler.decompile(InitialCrushMap.of(osds)))
                 .isEqualTo(CrushDecompiler.decompile(CrushMap.decode(upstream)));
-        assertThat(SimpleCrushMap.of(osds).encode()).isEqualTo(upstream);
+        assertThat(InitialCrushMap.of(osds).encode()).isEqualTo(upstream);
     }
 
     @ParameterizedTest
@@ -54,7 +54,7 @@ class LibraryGuideTest {
 
     @Test
     void aRemovedDeviceMovesOnlyWhatItHeld() {
-        CrushMap before = SimpleCrushMap.of(10, "osd");
+        CrushMap before = InitialCrushMap.of(10, "osd");
         CrushEditor editor = new CrushEditor(before);
         editor.removeItem(7, false);
         CrushMapper mapper = new CrushMapper(before);

@@ -31,7 +31,7 @@ class MsrRuleExecutorTest {
     /** A cluster whose hosts have the same number of devices, with one rule. */
     private record Cluster(CrushMapper mapper, int perHost, int size) {
         static Cluster of(int hosts, int perHost, int size, int type, int... counts) {
-            CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
+            CrushEditor editor = new CrushEditor(InitialCrushMap.of(0));
             for (int osd = 0; osd < hosts * perHost; osd++) {
                 editor.insertItem(osd, 1, "osd." + osd, Map.of("host", "h" + osd / perHost, "root", "default"), true);
             }
@@ -168,7 +168,7 @@ class MsrRuleExecutorTest {
 
     @Test
     void devicesHaveShardsInProportionToTheirWeights() {
-        CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
+        CrushEditor editor = new CrushEditor(InitialCrushMap.of(0));
         for (int osd = 0; osd < 160; osd++) {
             Map<String, String> location = Map.of("host", "h" + osd / 8, "root", "default");
             editor.insertItem(osd, osd % 2 + 1, "osd." + osd, location, true);
@@ -249,7 +249,7 @@ class MsrRuleExecutorTest {
         long seed = Long.getLong("spirula.seed", new Random().nextLong());
         Random random = new Random(seed);
         for (int run = 0; run < 100; run++) {
-            CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
+            CrushEditor editor = new CrushEditor(InitialCrushMap.of(0));
             Map<Integer, List<String>> places = new HashMap<>();
             for (int osd = 0; osd < 40; osd++) {
                 String rack = "r" + random.nextInt(5);
@@ -320,7 +320,7 @@ class MsrRuleExecutorTest {
 
     @Test
     void eachTakeFillsTheNextPositions() {
-        CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
+        CrushEditor editor = new CrushEditor(InitialCrushMap.of(0));
         for (int osd = 0; osd < 12; osd++) {
             Map<String, String> location = Map.of("host", "h" + osd / 3, "rack", "r" + osd / 6, "root", "default");
             editor.insertItem(osd, 1, "osd." + osd, location, true);
@@ -367,7 +367,7 @@ class MsrRuleExecutorTest {
     }
 
     private static int[] mapped(String steps) {
-        CrushEditor editor = new CrushEditor(SimpleCrushMap.of(4));
+        CrushEditor editor = new CrushEditor(InitialCrushMap.of(4));
         int empty = editor.addBucket(0, Optional.empty(), HOST, new int[0], new int[0]);
         editor.setItemName(empty, "empty");
         String rule = "rule msr {\n id 1\n type msr_indep\n step " + steps.replace(", ", "\n step ") + "\n}\n";

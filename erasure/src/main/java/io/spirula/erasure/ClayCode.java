@@ -35,7 +35,7 @@ record ClayCode(ClayNodeGrid grid, ErasureCode planeCode, ErasureCode pairCode) 
     @Override
     public int chunkSize(int objectSize) {
         int alignment = grid.planes() * dataChunks() * pairCode.chunkSize(1);
-        return ChunkSizes.ofAlignedObject(objectSize, dataChunks(), alignment);
+        return ChunkSizeCalculator.ofAlignedObject(objectSize, dataChunks(), alignment);
     }
 
     @Override

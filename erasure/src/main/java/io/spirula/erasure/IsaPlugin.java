@@ -28,7 +28,8 @@ final class IsaPlugin {
         // The only coding chunk is the XOR of the data for either technique.
         GaloisMatrix matrix =
                 powers || m == 1 ? CodingMatrices.powers(FIELD, k, m) : CodingMatrices.isaCauchy(FIELD, k, m);
-        return new LinearCode(matrix, ChunkArithmetic.ofWords(FIELD), size -> ChunkSizes.aligned(size, k, ALIGNMENT));
+        return new LinearCode(
+                matrix, ChunkArithmetic.ofWords(FIELD), size -> ChunkSizeCalculator.aligned(size, k, ALIGNMENT));
     }
 
     /**

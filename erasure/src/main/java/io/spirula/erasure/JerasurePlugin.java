@@ -142,7 +142,7 @@ record JerasurePlugin(ProfileParser profile, String technique) {
     }
 
     private static IntUnaryOperator chunksAlignedTo(int alignment, int k) {
-        return size -> ChunkSizes.aligned(size, k, alignment);
+        return size -> ChunkSizeCalculator.aligned(size, k, alignment);
     }
 
     /**
@@ -151,6 +151,6 @@ record JerasurePlugin(ProfileParser profile, String technique) {
      */
     private static IntUnaryOperator objectAlignedTo(int piece, int k) {
         int ints = piece * Integer.BYTES;
-        return size -> ChunkSizes.ofAlignedObject(size, k, k * (ints % VECTOR == 0 ? ints : piece * VECTOR));
+        return size -> ChunkSizeCalculator.ofAlignedObject(size, k, k * (ints % VECTOR == 0 ? ints : piece * VECTOR));
     }
 }

@@ -50,7 +50,7 @@ record LrcCode(List<Integer> dataPositions, int chunks, List<Layer> layers) impl
     public int pieceSize(int chunkSize) {
         return layers.stream()
                 .mapToInt(layer -> layer.code.pieceSize(chunkSize))
-                .reduce(1, ChunkSizes::leastCommonMultiple);
+                .reduce(1, ChunkSizeCalculator::leastCommonMultiple);
     }
 
     @Override

@@ -27,13 +27,14 @@ final class ShecPlugin {
         int w = wordBits(profile);
         GaloisField field = new GaloisField(w);
         GaloisMatrix matrix = CodingMatrices.vandermonde(field, k, m);
-        Shingles first = technique.equals("single") ? new Shingles(k, 0, 0) : cheapestFirstGroup(k, m, c);
+        CodingChunkGroup first =
+                technique.equals("single") ? new CodingChunkGroup(k, 0, 0) : cheapestFirstGroup(k, m, c);
         first.cut(matrix, 0);
-        new Shingles(k, m - first.rows, c - first.overlap).cut(matrix, first.rows);
+        new CodingChunkGroup(k, m - first.rows, c - first.overlap).cut(matrix, first.rows);
         return new ShecCode(
                 matrix,
                 ChunkArithmetic.ofWords(field),
-                size -> ChunkSizes.ofAlignedObject(size, k, k * w * Integer.BYTES));
+                size -> ChunkSizeCalculator.ofAlignedObject(size, k, k * w * Integer.BYTES));
     }
 
     private static void checkCounts(ProfileParser profile, int k, int m, int c) {
@@ -63,7 +64,7 @@ final class ShecPlugin {
      * @param rows the number of coding chunks
      * @param overlap the number of coding chunks that depend on each data chunk
      */
-    private record Shingles(int dataChunks, int rows, int overlap) {
+    private record CodingChunkGroup(int dataChunks, int rows, int overlap) {
         private int start(int row) {
             return row * dataChunks / rows;
         }
@@ -103,8 +104,8 @@ final class ShecPlugin {
      * Splits the m coding chunks of a SHEC code into two sets, such that repairing a chunk needs the fewest reads on
      * average. Returns the first set; the second has the remaining coding chunks.
      */
-    private static Shingles cheapestFirstGroup(int k, int m, int c) {
-        Shingles best = new Shingles(k, 0, 0);
+    private static CodingChunkGroup cheapestFirstGroup(int k, int m, int c) {
+        CodingChunkGroup best = new CodingChunkGroup(k, 0, 0);
         int lowest = Integer.MAX_VALUE;
         for (int overlap = 0; overlap <= c / 2; overlap++) {
             for (int rows = 0; rows <= m; rows++) {
@@ -115,9 +116,9 @@ final class ShecPlugin {
                 if (valid) {
                     int[] dataCosts = new int[k];
                     Arrays.fill(dataCosts, Integer.MAX_VALUE);
-                    Shingles first = new Shingles(k, rows, overlap);
+                    CodingChunkGroup first = new CodingChunkGroup(k, rows, overlap);
                     int cost = first.cost(dataCosts)
-                            + new Shingles(k, m - rows, c - overlap).cost(dataCosts)
+                            + new CodingChunkGroup(k, m - rows, c - overlap).cost(dataCosts)
                             + Arrays.stream(dataCosts).sum();
                     if (cost < lowest) {
                         lowest = cost;

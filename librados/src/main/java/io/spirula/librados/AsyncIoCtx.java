@@ -61,14 +61,14 @@ public final class AsyncIoCtx {
 
     final RadosClient client;
     final PoolRef pool;
-    final IoSettings settings;
+    final IoCtxSettings settings;
     private final @Nullable Executor callbacks;
 
     /** The pool of an IoCtx. */
     record PoolRef(long id, String name) {}
 
     /** The name of an object in error messages, formatted only when there is an error. */
-    private record ObjectDescription(Bytes object, PoolRef pool, Bytes namespace) {
+    private record LazyObjectLabel(Bytes object, PoolRef pool, Bytes namespace) {
         @Override
         public String toString() {
             return "object '" + object + "' in pool '" + pool.name + "'"
@@ -76,7 +76,7 @@ public final class AsyncIoCtx {
         }
     }
 
-    AsyncIoCtx(RadosClient client, PoolRef pool, IoSettings settings, @Nullable Executor callbacks) {
+    AsyncIoCtx(RadosClient client, PoolRef pool, IoCtxSettings settings, @Nullable Executor callbacks) {
         this.client = client;
         this.pool = pool;
         this.settings = settings;
@@ -90,7 +90,7 @@ public final class AsyncIoCtx {
         return where == callbacks ? this : new AsyncIoCtx(client, pool, settings, where);
     }
 
-    AsyncIoCtx with(IoSettings other) {
+    AsyncIoCtx with(IoCtxSettings other) {
         return new AsyncIoCtx(client, pool, other, callbacks);
     }
 
@@ -102,8 +102,8 @@ public final class AsyncIoCtx {
         return client.call(start, callbacks);
     }
 
-    private ObjectDescription what(Bytes object) {
-        return new ObjectDescription(object, pool, settings.namespace());
+    private LazyObjectLabel what(Bytes object) {
+        return new LazyObjectLabel(object, pool, settings.namespace());
     }
 
     /** Writes a part of an object. Creates the object if it does not exist. */
@@ -214,7 +214,7 @@ public final class AsyncIoCtx {
         if (object.isEmpty()) {
             return failed(Errno.EINVAL, "an object needs a name");
         }
-        ObjectDescription what = what(object);
+        LazyObjectLabel what = what(object);
         return begin(0, what, () -> new Watch(this, target(object), what, watchTimeout, handler).registered);
     }
 

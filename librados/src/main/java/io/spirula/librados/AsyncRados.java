@@ -8,7 +8,7 @@ import io.spirula.common.message.mon.GetPoolStatsReply;
 import io.spirula.common.message.mon.PoolOp;
 import io.spirula.common.message.mon.Statfs;
 import io.spirula.common.message.mon.StatfsReply;
-import io.spirula.common.monclient.CommandOutcome;
+import io.spirula.common.monclient.MonCommandResult;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
@@ -75,7 +75,7 @@ public final class AsyncRados {
 
     private IoCtx ioCtx(long id, String name) {
         return new IoCtx(new AsyncIoCtx(
-                client, new AsyncIoCtx.PoolRef(id, name), IoSettings.of(client.settings.operationTimeout), null));
+                client, new AsyncIoCtx.PoolRef(id, name), IoCtxSettings.of(client.settings.operationTimeout), null));
     }
 
     /** Returns a pool's id. Fails with ENOENT if the pool does not exist. */
@@ -182,7 +182,7 @@ public final class AsyncRados {
         });
     }
 
-    private CompletableFuture<CommandResult> command(Supplier<CompletableFuture<CommandOutcome>> start) {
+    private CompletableFuture<CommandResult> command(Supplier<CompletableFuture<MonCommandResult>> start) {
         return call(() -> start.get()
                 .thenApply(outcome -> new CommandResult(outcome.code(), outcome.status(), outcome.output())));
     }

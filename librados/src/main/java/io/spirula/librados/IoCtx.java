@@ -124,7 +124,7 @@ public final class IoCtx {
         return with(async.settings.withSnapContext(context));
     }
 
-    private IoCtx with(IoSettings settings) {
+    private IoCtx with(IoCtxSettings settings) {
         return new IoCtx(async.with(settings));
     }
 

@@ -94,7 +94,7 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
         lastCall = objectClass + "." + method;
         add(new ObjectOp(
                 OsdOpCode.CALL,
-                new ObjectOpArgs.Call(c.size(), m.size(), 0, input.size()),
+                new ObjectOpArgs.ClassMethodCallArgs(c.size(), m.size(), 0, input.size()),
                 Bytes.concat(List.of(c, m, input))));
         return step(Function.identity());
     }

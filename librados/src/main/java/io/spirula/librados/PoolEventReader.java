@@ -1,8 +1,8 @@
 package io.spirula.librados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.event.EventObjectNames;
 import io.spirula.common.event.ObjectEvent;
+import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.types.Errno;
@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /**
  * Reads and trims a pool's {@linkplain IoCtx#events change events}, the records that OSDs keep of client writes.
- * {@link EventObjectNames} describes the RADOS objects that store them. All methods run on the client's reactor.
+ * {@link WriteEventObjectNames} describes the RADOS objects that store them. All methods run on the client's reactor.
  *
  * <p>After a PG split or merge, the older and the newer events of one object may be stored by different PGs. Later
  * writes have greater versions even across PGs. The reader therefore returns events in version order, and holds an
@@ -36,11 +36,11 @@ final class PoolEventReader {
      * @param max the largest number of events to read from one placement group
      */
     PoolEventReader(AsyncIoCtx io, int max) {
-        IoSettings settings = io.settings;
+        IoCtxSettings settings = io.settings;
         this.io = io.completedBy(null)
                 .with(settings.atSnapshot(ObjectId.HEAD)
                         .withSnapContext(SnapContext.EMPTY)
-                        .withNamespace(EventObjectNames.NAMESPACE));
+                        .withNamespace(WriteEventObjectNames.NAMESPACE));
         this.max = max;
     }
 
@@ -64,7 +64,7 @@ final class PoolEventReader {
                     .thenCompose(found -> read(new EventPosition(merge, found)));
         }
         TreeMap<String, String> newest = new TreeMap<>(from.newest());
-        EventObjectNames.locators(pool, pool.pgNum()).forEach(locator -> newest.putIfAbsent(locator.utf8(), ""));
+        WriteEventObjectNames.locators(pool, pool.pgNum()).forEach(locator -> newest.putIfAbsent(locator.utf8(), ""));
         List<PgEventRead> pgReads = new ArrayList<>();
         newest.forEach((locator, key) -> pgReads.add(new PgEventRead(Bytes.of(locator), key)));
         return all(pgReads, PgEventRead::start).thenCompose(all -> {
@@ -138,9 +138,9 @@ final class PoolEventReader {
      * {@code locator}.
      */
     private CompletableFuture<List<Bytes>> list(Bytes locator) {
-        int hash = pool().hashKey(locator, EventObjectNames.NAMESPACE);
-        ObjectId first =
-                new ObjectId(io.pool.id(), EventObjectNames.NAMESPACE, locator, Bytes.EMPTY, 0, hash, /* max= */ false);
+        int hash = pool().hashKey(locator, WriteEventObjectNames.NAMESPACE);
+        ObjectId first = new ObjectId(
+                io.pool.id(), WriteEventObjectNames.NAMESPACE, locator, Bytes.EMPTY, 0, hash, /* max= */ false);
         return list(locator, new ObjectCursor(first), new ArrayList<>());
     }
 
@@ -159,7 +159,7 @@ final class PoolEventReader {
     private static int firstUnread(List<Bytes> objects, String after) {
         int index = 0;
         while (index + 1 < objects.size()
-                && EventObjectNames.firstKey(objects.get(index + 1)).compareTo(after) <= 0) {
+                && WriteEventObjectNames.firstKey(objects.get(index + 1)).compareTo(after) <= 0) {
             index++;
         }
         return index;

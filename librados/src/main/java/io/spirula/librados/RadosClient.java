@@ -1,11 +1,11 @@
 package io.spirula.librados;
 
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiteralNameService;
-import io.spirula.common.config.NameService;
+import io.spirula.common.config.DnsNameService;
+import io.spirula.common.config.IpLiteralOnlyNameService;
 import io.spirula.common.config.SystemNameService;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
@@ -81,7 +81,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     /** The reactor if it belongs to this client alone. */
     private final @Nullable NettyReactor ownReactor;
 
-    private final ClientAuth auth;
+    private final CephxClientAuthenticator auth;
     private final Messenger messenger;
     private String logSubscription = "";
     private Consumer<LogEntry> logLine = line -> {};
@@ -116,8 +116,13 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         reactor = environment.reactor();
         throttle = new InFlightOpThrottle(reactor, settings.operationsInFlight, settings.bytesInFlight);
         var random = environment.random();
-        auth = new ClientAuth(
-                authSettings, config.name(), keyring, ClientAuth.CLIENT_SERVICES, random, reactor.clock());
+        auth = new CephxClientAuthenticator(
+                authSettings,
+                config.name(),
+                keyring,
+                CephxClientAuthenticator.CLIENT_SERVICES,
+                random,
+                reactor.clock());
         messenger =
                 environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
         monClient = new MonClient(MonClientSettings.of(config), monitors, reactor, random, messenger, auth, this);
@@ -129,9 +134,9 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
      * Returns the resolver for the monitors' host names. On the application's reactor, which must not block for the
      * DNS, the resolver accepts only IP addresses.
      */
-    private NameService names(@Nullable RadosEnvironment given) {
+    private DnsNameService names(@Nullable RadosEnvironment given) {
         return given != null && given.reactor().isCurrent()
-                ? new LiteralNameService()
+                ? new IpLiteralOnlyNameService()
                 : new SystemNameService(settings.connectTimeout);
     }
 

@@ -7,7 +7,7 @@ import io.spirula.common.auth.AuthException;
 import io.spirula.common.auth.AuthMethod;
 import io.spirula.common.auth.AuthServer;
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyServer;
@@ -28,12 +28,12 @@ import io.spirula.common.message.mon.MonMapMessage;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.message.mon.Statfs;
 import io.spirula.common.message.mon.StatfsReply;
-import io.spirula.common.monclient.CommandOutcome;
 import io.spirula.common.monclient.MapVersions;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientException;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
+import io.spirula.common.monclient.MonCommandResult;
 import io.spirula.common.msgr.ConnectionFailure;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -63,28 +63,28 @@ class MonClientTest {
     private final FakeReactor reactor = new FakeReactor();
     private final FakeMessenger messenger = new FakeMessenger(reactor);
     private final List<String> events = new ArrayList<>();
-    private final ClientAuth auth = auth(AuthSettings.none(EntityType.CLIENT));
+    private final CephxClientAuthenticator auth = auth(AuthSettings.none(EntityType.CLIENT));
     private final MonClient client = client(auth);
 
     private static EntityAddrs monitor(int number) {
         return EntityAddrs.of(EntityAddr.msgr2("10.0.1." + number, 3300, 0));
     }
 
-    private ClientAuth auth(AuthSettings settings) {
-        return new ClientAuth(
+    private CephxClientAuthenticator auth(AuthSettings settings) {
+        return new CephxClientAuthenticator(
                 settings,
                 EntityName.client("admin"),
                 Keyring.EMPTY,
-                ClientAuth.CLIENT_SERVICES,
+                CephxClientAuthenticator.CLIENT_SERVICES,
                 new SplittableRandom(1),
                 reactor.clock());
     }
 
-    private MonClient client(ClientAuth by) {
+    private MonClient client(CephxClientAuthenticator by) {
         return client(by, MonInfo.unnamed(MONITORS));
     }
 
-    private MonClient client(ClientAuth by, List<MonInfo> monitors) {
+    private MonClient client(CephxClientAuthenticator by, List<MonInfo> monitors) {
         return new MonClient(
                 MonClientSettings.DEFAULTS,
                 monitors,
@@ -187,7 +187,7 @@ class MonClientTest {
         assertThat(events).containsExactly("opened", "lost", "opened");
     }
 
-    private ClientAuth loggedInByCephx() {
+    private CephxClientAuthenticator loggedInByCephx() {
         var random = new SplittableRandom(3);
         EntityName name = EntityName.client("admin");
         Keyring keyring = Keyring.EMPTY.withNewKey(name, EntityAuth.ADMIN_CAPS, random, Instant.EPOCH);
@@ -195,15 +195,15 @@ class MonClientTest {
         keys.setRotating(Objects.requireNonNull(keys.dueRotation()));
         var there = new MonAuthServer(AuthSettings.defaults(EntityType.MON), keys, () -> 7, () -> false, random)
                 .begin(EntityType.CLIENT);
-        ClientAuth made = new ClientAuth(
+        CephxClientAuthenticator made = new CephxClientAuthenticator(
                 AuthSettings.defaults(EntityType.CLIENT),
                 name,
                 keyring,
-                ClientAuth.CLIENT_SERVICES,
+                CephxClientAuthenticator.CLIENT_SERVICES,
                 random,
                 reactor.clock());
         var here = made.begin(EntityType.MON);
-        var more = (AuthServer.Reply.More) there.request(
+        var more = (AuthServer.Reply.NeedsMoreData) there.request(
                 AuthMethod.CEPHX, ConnectionMode.CRC, here.request().payload());
         var done = (AuthServer.Reply.Done) there.more(here.replyMore(more.payload()));
         here.done(7, ConnectionMode.CRC, done.payload());
@@ -235,7 +235,7 @@ class MonClientTest {
 
     @Test
     void aCommandIsAskedAgainWhenItsMonitorIsLost() {
-        CompletableFuture<CommandOutcome> outcome = client.command(List.of("{}"), Bytes.EMPTY, TIMEOUT);
+        CompletableFuture<MonCommandResult> outcome = client.command(List.of("{}"), Bytes.EMPTY, TIMEOUT);
         client.start();
         FakeConnection first = open();
         assertThat(first.sent(MonCommand.class)).hasSize(1);
@@ -246,14 +246,15 @@ class MonClientTest {
         client.dispatch(first, ack);
         assertThat(outcome).isNotDone();
         assertThat(client.dispatch(second, ack)).isTrue();
-        assertThat(outcome).isCompletedWithValue(new CommandOutcome(-22, "no", Bytes.of("out")));
+        assertThat(outcome).isCompletedWithValue(new MonCommandResult(-22, "no", Bytes.of("out")));
     }
 
     @Test
     void aCommandWithoutAnswerFailsAtItsDeadline() {
         client.start();
         open();
-        CompletableFuture<CommandOutcome> outcome = client.command(List.of("{\"prefix\":\"x\"}"), Bytes.EMPTY, TIMEOUT);
+        CompletableFuture<MonCommandResult> outcome =
+                client.command(List.of("{\"prefix\":\"x\"}"), Bytes.EMPTY, TIMEOUT);
         reactor.advance(TIMEOUT);
         assertThatThrownBy(outcome::join)
                 .hasCauseInstanceOf(MonClientException.class)
@@ -491,7 +492,7 @@ class MonClientTest {
     void shutdownEndsEveryWait() {
         client.start();
         FakeConnection monitor = open();
-        CompletableFuture<CommandOutcome> outcome = client.command(List.of("{}"), Bytes.EMPTY, TIMEOUT);
+        CompletableFuture<MonCommandResult> outcome = client.command(List.of("{}"), Bytes.EMPTY, TIMEOUT);
         client.shutdown();
         assertThatThrownBy(outcome::join).hasMessageContaining("closed");
         assertThat(monitor.isClosed()).isTrue();

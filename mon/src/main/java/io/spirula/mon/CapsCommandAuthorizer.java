@@ -2,14 +2,14 @@ package io.spirula.mon;
 
 import io.spirula.common.auth.caps.MgrCaps;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.control.ConfigAccessPolicy;
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.mgrlink.MgrModuleIdentity;
 import io.spirula.common.types.Errno;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Checks the commands sent to a monitor or the manager against the sender's mon and mgr caps. Ceph:
  * Monitor::_allowed_command, DaemonServer::_allowed_command.
  */
-public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCaps mgr) implements CommandAuthorizer {
+public record CapsCommandAuthorizer(CommandRecipient destination, MonCaps mon, MgrCaps mgr)
+        implements CommandAuthorizer {
     private static final String NO_MGR_CAPS = "access denied: does your client key have mgr caps? "
             + "See http://docs.ceph.com/en/latest/mgr/administrator/#client-authentication";
 
@@ -27,7 +28,7 @@ public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCap
      * The recipient that a command is addressed to: the monitors or the manager as a service, or one daemon process
      * ({@code ceph tell}).
      */
-    public enum Destination {
+    public enum CommandRecipient {
         MONITORS,
         MANAGER,
         MONITOR_PROCESS,
@@ -35,7 +36,7 @@ public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCap
     }
 
     @Override
-    public @Nullable Outcome refusal(CommandSpec spec, CommandCall call) {
+    public @Nullable CommandHandlerResult refusal(CommandSpec spec, CommandInvocation call) {
         Map<String, String> arguments = call.texts();
         String denial = switch (destination) {
             case MONITORS ->
@@ -47,37 +48,39 @@ public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCap
             case MANAGER_PROCESS -> mgr.allowsAll() ? null : NO_MGR_CAPS;
         };
         if (denial != null) {
-            return Outcome.refused(Errno.EACCES, denial);
+            return CommandHandlerResult.refused(Errno.EACCES, denial);
         }
-        if (destination == Destination.MANAGER && !spec.isForManager()) {
+        if (destination == CommandRecipient.MANAGER && !spec.isForManager()) {
             return unknown(call);
         }
         return !mon.managesKeys() && canEscalatePrivileges(spec, call.input(), arguments)
-                ? Outcome.refused(Errno.EACCES, "access denied: this needs the mon caps of 'ceph auth', too")
+                ? CommandHandlerResult.refused(
+                        Errno.EACCES, "access denied: this needs the mon caps of 'ceph auth', too")
                 : null;
     }
 
     /** Returns the error for an unknown command. The manager's text is Ceph's, because go-ceph matches on it. */
     @Override
-    public Outcome unknown(CommandCall call) {
-        return destination == Destination.MANAGER
-                ? Outcome.refused(Errno.EINVAL, "No handler found for '" + CommandCall.shown(call.prefix()) + "'")
+    public CommandHandlerResult unknown(CommandInvocation call) {
+        return destination == CommandRecipient.MANAGER
+                ? CommandHandlerResult.refused(
+                        Errno.EINVAL, "No handler found for '" + CommandInvocation.shown(call.prefix()) + "'")
                 : CommandAuthorizer.super.unknown(call);
     }
 
     @Override
     public boolean allows(CommandSpec spec, Map<String, String> arguments) {
-        String module = ManagerModules.moduleOf(spec.prefix());
+        String module = MgrModuleNames.moduleOf(spec.prefix());
         if (module.equals("rbd_support")) {
             return mgr.allows("", module, "", arguments, spec.requiredPermission());
         }
         return managerAllows(spec, arguments)
-                && (destination != Destination.MONITORS
+                && (destination != CommandRecipient.MONITORS
                         || mon.allows(spec.module(), spec.prefix(), arguments, spec.requiredPermission()));
     }
 
     private boolean managerAllows(CommandSpec spec, Map<String, String> arguments) {
-        String module = ManagerModules.moduleOf(spec.prefix());
+        String module = MgrModuleNames.moduleOf(spec.prefix());
         // Monitor commands need no mgr caps, so that the manager reports them as unknown instead of denied.
         String permission = spec.isForManager() ? spec.requiredPermission() : "";
         return mgr.allows(module.isEmpty() ? spec.module() : "py", module, spec.prefix(), arguments, permission);
@@ -85,7 +88,7 @@ public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCap
 
     private boolean canEscalatePrivileges(CommandSpec spec, Bytes input, Map<String, String> arguments) {
         String first = spec.words().getFirst();
-        if (destination == Destination.MONITOR_PROCESS || destination == Destination.MANAGER_PROCESS) {
+        if (destination == CommandRecipient.MONITOR_PROCESS || destination == CommandRecipient.MANAGER_PROCESS) {
             return first.equals("config") || first.equals("injectargs");
         }
         return switch (spec.prefix()) {
@@ -94,17 +97,18 @@ public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCap
                         || !ConfigAccessPolicy.isTuning(
                                         arguments.getOrDefault("name", "").replace(' ', '_'))
                                 && !namesArgument(spec, arguments, "name");
-            case "auth get-or-create" -> ModuleClient.isReserved(arguments.getOrDefault("entity", ""));
+            case "auth get-or-create" -> MgrModuleIdentity.isReserved(arguments.getOrDefault("entity", ""));
             case "auth rotate" ->
-                ModuleClient.isReserved(arguments.getOrDefault("entity", ""))
+                MgrModuleIdentity.isReserved(arguments.getOrDefault("entity", ""))
                         || !namesArgument(spec, arguments, "entity");
             case "fs authorize" -> {
                 // Daemons trust each other by the type of their names, whatever their capabilities are.
                 String entity = arguments.getOrDefault("entity", "");
-                yield !entity.startsWith("client.") || ModuleClient.isReserved(entity);
+                yield !entity.startsWith("client.") || MgrModuleIdentity.isReserved(entity);
             }
             case "fs subvolume authorize" ->
-                ModuleClient.isReserved("client." + arguments.get("auth_id")) || isSet(arguments, "allow_existing_id");
+                MgrModuleIdentity.isReserved("client." + arguments.get("auth_id"))
+                        || isSet(arguments, "allow_existing_id");
             // OSD capabilities refer to the names and tags of pools. Gateways give new pools their first tag.
             case "osd pool rename",
                     "fs rename",

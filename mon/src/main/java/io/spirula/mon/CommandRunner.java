@@ -3,12 +3,12 @@ package io.spirula.mon;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.AuthenticatedPeer;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.command.IgnoredArguments;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.IgnoredCommandArguments;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.control.FairRequestQueue;
 import io.spirula.common.encoding.Bytes;
@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class CommandRunner {
     private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
-    private static final Outcome BUSY = Outcome.refused(Errno.EAGAIN, "too many requests are waiting");
+    private static final CommandHandlerResult BUSY =
+            CommandHandlerResult.refused(Errno.EAGAIN, "too many requests are waiting");
 
     /**
      * The stand-in command description for a {@code ceph tell} command that the daemon does not know. The sender's caps
@@ -74,7 +75,7 @@ public final class CommandRunner {
          *
          * @param allowed tests whether the sender's caps permit the command with the given arguments, such as a pool
          */
-        void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply);
+        void run(CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply);
     }
 
     private final CommandTable table;
@@ -87,7 +88,7 @@ public final class CommandRunner {
     private final LogRateLimiter reads;
     private final LogRateLimiter denials;
     private final LogRateLimiter failures;
-    private @Nullable Outcome descriptions;
+    private @Nullable CommandHandlerResult descriptions;
 
     /**
      * Creates the runner for the commands in {@code table}.
@@ -127,9 +128,9 @@ public final class CommandRunner {
             List<String> command,
             Bytes input,
             CommandAuthorizer permit,
-            CommandCall.Caller caller,
-            Consumer<Outcome> reply) {
-        CommandCall call = CommandCall.parse(command, input, caller, reply);
+            CommandInvocation.Caller caller,
+            Consumer<CommandHandlerResult> reply) {
+        CommandInvocation call = CommandInvocation.parse(command, input, caller, reply);
         if (call != null) {
             run(call, permit, reply);
         }
@@ -140,9 +141,9 @@ public final class CommandRunner {
      * something, and those for the manager, need the leader.
      */
     public boolean isLocal(List<String> command) {
-        CommandCall call;
+        CommandInvocation call;
         try {
-            call = CommandCall.parse(command, Bytes.EMPTY, CommandCall.Caller.NOBODY);
+            call = CommandInvocation.parse(command, Bytes.EMPTY, CommandInvocation.Caller.NOBODY);
         } catch (CommandException r) {
             return true;
         }
@@ -157,10 +158,13 @@ public final class CommandRunner {
      * Checks the sender's caps for a command. Returns the call without the arguments that the command's signature does
      * not declare. If access is denied, sends the error to {@code reply} and returns null.
      */
-    private @Nullable CommandCall permitted(
-            CommandSpec spec, CommandCall received, CommandAuthorizer permit, Consumer<Outcome> reply) {
-        CommandCall call = received.limitedTo(spec);
-        Outcome refusal = permit.refusal(spec, call);
+    private @Nullable CommandInvocation permitted(
+            CommandSpec spec,
+            CommandInvocation received,
+            CommandAuthorizer permit,
+            Consumer<CommandHandlerResult> reply) {
+        CommandInvocation call = received.limitedTo(spec);
+        CommandHandlerResult refusal = permit.refusal(spec, call);
         if (refusal == null) {
             return call;
         }
@@ -169,7 +173,7 @@ public final class CommandRunner {
         return null;
     }
 
-    private void denied(CommandSpec spec, CommandCall call) {
+    private void denied(CommandSpec spec, CommandInvocation call) {
         denials.log(call.sender().name(), line -> audit(spec, line + ": access denied"), () -> line(call));
     }
 
@@ -177,7 +181,7 @@ public final class CommandRunner {
      * Writes a denied request that is not a command to the audit log, under the same per-entity rate limit as denied
      * commands.
      */
-    public void denied(CommandCall.Caller sender, String request) {
+    public void denied(CommandInvocation.Caller sender, String request) {
         denials.log(
                 sender.name(),
                 line -> log.audit(LogEntry.Level.INFO, line + ": access denied"),
@@ -187,20 +191,24 @@ public final class CommandRunner {
     /** Records in the audit log that a peer has sent a type of message that it is not allowed to send. */
     public void denied(Connection connection, MessageType<?> type) {
         AuthenticatedPeer peer = connection.authenticated();
-        EntityName name = peer == null ? CommandCall.Caller.NOBODY.name() : peer.name();
-        denied(new CommandCall.Caller(name, connection.peerId(), connection.peerAddrs()), "message=" + type);
+        EntityName name = peer == null ? CommandInvocation.Caller.NOBODY.name() : peer.name();
+        denied(new CommandInvocation.Caller(name, connection.peerId(), connection.peerAddrs()), "message=" + type);
     }
 
     /** Runs a command for one particular daemon ({@code ceph tell}), from that daemon's own table. */
-    public void tell(CommandTable own, CommandCall received, CommandAuthorizer permit, Consumer<Outcome> reply) {
+    public void tell(
+            CommandTable own,
+            CommandInvocation received,
+            CommandAuthorizer permit,
+            Consumer<CommandHandlerResult> reply) {
         CommandTable.Command command = own.find(received);
-        CommandCall call = permitted(command == null ? UNLISTED : command.spec(), received, permit, reply);
+        CommandInvocation call = permitted(command == null ? UNLISTED : command.spec(), received, permit, reply);
         if (call != null) {
             own.run(call, reply);
         }
     }
 
-    public void run(CommandCall received, CommandAuthorizer permit, Consumer<Outcome> reply) {
+    public void run(CommandInvocation received, CommandAuthorizer permit, Consumer<CommandHandlerResult> reply) {
         if (received.prefix().equals(CommandTable.DESCRIPTIONS)) {
             if (descriptions == null) {
                 descriptions = table.run(received);
@@ -214,7 +222,7 @@ public final class CommandRunner {
             return;
         }
         CommandSpec spec = command.spec();
-        CommandCall call = permitted(spec, received, permit, reply);
+        CommandInvocation call = permitted(spec, received, permit, reply);
         if (call == null) {
             return;
         }
@@ -227,13 +235,13 @@ public final class CommandRunner {
                 audit(spec, line(call) + ": dispatch");
             }
         }
-        List<String> idle = IgnoredArguments.in(spec, received);
-        Consumer<Outcome> answer = outcome -> {
+        List<String> idle = IgnoredCommandArguments.in(spec, received);
+        Consumer<CommandHandlerResult> answer = outcome -> {
             // Some handlers make their own access checks, for example on the owner of a blocklisted address.
             if (outcome.result() == -Errno.EACCES && !call.sender().caps().managesKeys()) {
                 denied(spec, call);
             }
-            reply.accept(IgnoredArguments.withNotice(outcome, idle));
+            reply.accept(IgnoredCommandArguments.withNotice(outcome, idle));
         };
         Runnable work = spec.isForManager()
                 ? () -> manager.run(
@@ -256,7 +264,8 @@ public final class CommandRunner {
     }
 
     /** Relays the manager's reply to a command. The reply arrives after the command's changes have been committed. */
-    private void fromManager(CommandCall call, Outcome outcome, Consumer<Outcome> reply) {
+    private void fromManager(
+            CommandInvocation call, CommandHandlerResult outcome, Consumer<CommandHandlerResult> reply) {
         if (outcome.afterCommit()) {
             queue.chargeCommit(call.sender().name());
             finished(call);
@@ -271,7 +280,7 @@ public final class CommandRunner {
      *
      * @throws CommandException if the command is refused
      */
-    public Outcome runForManager(CommandCall call) {
+    public CommandHandlerResult runForManager(CommandInvocation call) {
         CommandTable.Command command = table.find(call);
         refuseIf(command == null, Errno.EINVAL, "command not known");
         log.audit(LogEntry.Level.INFO, line(call) + ": dispatch");
@@ -283,7 +292,7 @@ public final class CommandRunner {
      * runs, so that it can report the same specific error as Ceph. It may not change anything then; an attempt fails
      * with EINVAL.
      */
-    private Outcome handle(CommandTable.Command command, CommandCall call) {
+    private CommandHandlerResult handle(CommandTable.Command command, CommandInvocation call) {
         String mismatch = call.mismatch(command.spec());
         if (mismatch == null) {
             return command.handler().handle(call);
@@ -299,30 +308,30 @@ public final class CommandRunner {
         }
     }
 
-    private void execute(CommandTable.Command command, CommandCall call, Consumer<Outcome> reply) {
-        Outcome outcome;
+    private void execute(CommandTable.Command command, CommandInvocation call, Consumer<CommandHandlerResult> reply) {
+        CommandHandlerResult outcome;
         try {
             outcome = handle(command, call);
         } catch (CommandException r) {
-            outcome = Outcome.refused(r.errno(), r.text());
+            outcome = CommandHandlerResult.refused(r.errno(), r.text());
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException | MalformedInput e) {
             // The command refused an argument that its signature allows.
-            outcome = Outcome.refused(Errno.EINVAL, "invalid argument: " + e.getMessage());
+            outcome = CommandHandlerResult.refused(Errno.EINVAL, "invalid argument: " + e.getMessage());
         } catch (RuntimeException e) {
             if (command.spec().isWrite()) {
                 throw e; // The pending changes may be incomplete.
             }
             failures.log(call.sender().name(), line -> LOG.error(line, e), () -> call.prefix() + " failed");
-            outcome = Outcome.refused(Errno.EIO, "internal error, see the monitor's log");
+            outcome = CommandHandlerResult.refused(Errno.EIO, "internal error, see the monitor's log");
         }
         if (outcome.result() < 0 && call.hasUnprintableArgument()) {
-            outcome = outcome.withText(CommandCall.shown(outcome.text()));
+            outcome = outcome.withText(CommandInvocation.shown(outcome.text()));
         }
         if (!outcome.afterCommit()) {
             reply.accept(outcome);
             return;
         }
-        Outcome answer = outcome;
+        CommandHandlerResult answer = outcome;
         queue.chargeCommit(call.sender().name());
         proposals.proposeNow();
         proposals.whenCommitted(() -> {
@@ -331,7 +340,7 @@ public final class CommandRunner {
         });
     }
 
-    private void finished(CommandCall call) {
+    private void finished(CommandInvocation call) {
         String text = MonOpTracker.SECRET.contains(call.prefix()) ? " " : " cmd='" + words(call) + "': finished";
         log.audit(LogEntry.Level.INFO, call.sender() + text);
     }
@@ -347,12 +356,12 @@ public final class CommandRunner {
         daemon.accept(level, line);
     }
 
-    private static String line(CommandCall call) {
+    private static String line(CommandInvocation call) {
         return call.sender() + " cmd=" + words(call);
     }
 
     /** Returns a command for the audit log: in one line of limited length, and without secrets. */
-    private static String words(CommandCall call) {
+    private static String words(CommandInvocation call) {
         return "[" + RedactedCommandText.of(call) + "]";
     }
 }

@@ -5,9 +5,9 @@ import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.MonAuthServer;
 import io.spirula.common.auth.caps.MgrCaps;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
@@ -101,7 +101,8 @@ public final class Monitor implements Dispatcher {
     private record RequestAwaitingQuorum(MonSession session, Message message, MonOpTracker.Op op) {}
 
     /** The handlers of the requests other than commands that need the leader. */
-    public record LeaderHandlers(OsdMessageHandler osds, PoolRequestHandler pools, MdsBeaconHandler mdsBeacons) {}
+    public record LeaderRequestHandlers(
+            OsdMessageHandler osds, PoolRequestHandler pools, MdsBeaconHandler mdsBeacons) {}
 
     /**
      * Creates the dispatcher of a monitor.
@@ -117,7 +118,7 @@ public final class Monitor implements Dispatcher {
             MonAuthServer authServer,
             CommandRunner commands,
             CommandTable own,
-            LeaderHandlers handlers,
+            LeaderRequestHandlers handlers,
             PeerMonitorDispatcher peers,
             MonOpTracker ops,
             Clock clock) {
@@ -301,7 +302,7 @@ public final class Monitor implements Dispatcher {
             case MonCommand m
             when m.input().size() > INPUT_BYTES_MAX -> {
                 ops.finished(op);
-                session.send(answer(m, Outcome.refused(Errno.EFBIG, "the input has more than 32 MiB")));
+                session.send(answer(m, CommandHandlerResult.refused(Errno.EFBIG, "the input has more than 32 MiB")));
             }
             case MonCommand m when commands.isLocal(m.command()) -> command(session, m, op);
             default -> {
@@ -396,7 +397,7 @@ public final class Monitor implements Dispatcher {
         });
     }
 
-    private MonCommandAck answer(MonCommand m, Outcome o) {
+    private MonCommandAck answer(MonCommand m, CommandHandlerResult o) {
         return new MonCommandAck(m.tid(), paxos.lastCommitted(), o.result(), o.text(), m.command(), o.output());
     }
 
@@ -474,16 +475,16 @@ public final class Monitor implements Dispatcher {
         }
     }
 
-    private void run(MonSession session, MonCommand m, Consumer<Outcome> reply) {
+    private void run(MonSession session, MonCommand m, Consumer<CommandHandlerResult> reply) {
         commands.run(
                 m.command(),
                 m.input(),
-                permit(session, CapsCommandAuthorizer.Destination.MONITORS),
+                permit(session, CapsCommandAuthorizer.CommandRecipient.MONITORS),
                 session.caller(),
                 reply);
     }
 
-    private CommandAuthorizer permit(MonSession session, CapsCommandAuthorizer.Destination destination) {
+    private CommandAuthorizer permit(MonSession session, CapsCommandAuthorizer.CommandRecipient destination) {
         MgrCaps mgr = session.caps().managesKeys()
                 ? MgrCaps.ALL
                 : MgrCaps.of(
@@ -496,12 +497,12 @@ public final class Monitor implements Dispatcher {
      * Runs a command that is addressed to this particular monitor ({@code ceph tell}). It requires all permissions for
      * the monitors.
      */
-    private void tell(MonSession session, Command m, Consumer<Outcome> reply) {
-        CommandCall call = CommandCall.parse(m.command(), m.input(), session.caller(), reply);
+    private void tell(MonSession session, Command m, Consumer<CommandHandlerResult> reply) {
+        CommandInvocation call = CommandInvocation.parse(m.command(), m.input(), session.caller(), reply);
         if (call == null) {
             return;
         }
-        commands.tell(own, call, permit(session, CapsCommandAuthorizer.Destination.MONITOR_PROCESS), reply);
+        commands.tell(own, call, permit(session, CapsCommandAuthorizer.CommandRecipient.MONITOR_PROCESS), reply);
     }
 
     private void renew(MonSession session, Auth m) {

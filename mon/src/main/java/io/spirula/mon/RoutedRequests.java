@@ -42,7 +42,7 @@ final class RoutedRequests {
     /** The age at which an unanswered request is dropped, because its sender has presumably timed out. */
     private static final Duration OLDEST = Duration.ofMinutes(10);
 
-    private record Request(MonSession session, Message message, MonOpTracker.Op op) {}
+    private record UnansweredRequest(MonSession session, Message message, MonOpTracker.Op op) {}
 
     /** Handles a request on the leader. */
     private final BiConsumer<MonSession, Message> leader;
@@ -54,7 +54,7 @@ final class RoutedRequests {
     private final MonOpTracker ops;
     private final FairRequestQueue queue;
     private final Clock clock;
-    private final SortedMap<Long, Request> requests = new TreeMap<>();
+    private final SortedMap<Long, UnansweredRequest> requests = new TreeMap<>();
     /** The unanswered requests that peons have forwarded. The peons forward them again to the next leader. */
     private final Set<MonOpTracker.Op> forwardedByPeons = new LinkedHashSet<>();
 
@@ -85,13 +85,13 @@ final class RoutedRequests {
             return false;
         }
         long tid = ++lastTid;
-        Request request = new Request(session, message, op);
+        UnansweredRequest request = new UnansweredRequest(session, message, op);
         requests.put(tid, request);
         dispatch(tid, request);
         return true;
     }
 
-    private void dispatch(long tid, Request r) {
+    private void dispatch(long tid, UnansweredRequest r) {
         Connection c = r.session.connection();
         if (weLead) {
             r.op.mark("mon:dispatch_op");
@@ -136,8 +136,8 @@ final class RoutedRequests {
         return !isForFileSystems || (ofLeader.bits() & MonFeatures.FILE_SYSTEMS) != 0;
     }
 
-    private @Nullable Request removed(long tid) {
-        Request r = requests.remove(tid);
+    private @Nullable UnansweredRequest removed(long tid) {
+        UnansweredRequest r = requests.remove(tid);
         if (r != null) {
             ops.finished(r.op);
         }
@@ -145,7 +145,7 @@ final class RoutedRequests {
     }
 
     private void answered(long tid, @Nullable Message answer) {
-        Request r = removed(tid);
+        UnansweredRequest r = removed(tid);
         if (r == null || answer == null) {
             return;
         }
@@ -164,7 +164,7 @@ final class RoutedRequests {
 
     /** Handles the leader's reply to a forwarded request. */
     void received(Route m) {
-        Request r = removed(m.routeTid());
+        UnansweredRequest r = removed(m.routeTid());
         if (r == null) {
             return;
         }
@@ -251,7 +251,7 @@ final class RoutedRequests {
         leads = rank;
         weLead = ourselves;
         for (long tid : List.copyOf(requests.keySet())) {
-            Request request = requests.get(tid);
+            UnansweredRequest request = requests.get(tid);
             if (request != null) {
                 dispatch(tid, request);
             }

@@ -2,7 +2,7 @@ package io.spirula.mon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.mon.session.RedactedCommandText;
 import java.util.List;
@@ -20,7 +20,8 @@ class CommandTextTest {
             {"prefix":"config-key set a b","other":"c"}        | {prefix=config-key set}
             """)
     void secretArgumentsAreOmittedAndHideNoOthers(String json, String shown) {
-        assertThat(RedactedCommandText.of(CommandCall.parse(List.of(json), Bytes.EMPTY, CommandCall.Caller.NOBODY)))
+        assertThat(RedactedCommandText.of(
+                        CommandInvocation.parse(List.of(json), Bytes.EMPTY, CommandInvocation.Caller.NOBODY)))
                 .isEqualTo(shown);
     }
 }

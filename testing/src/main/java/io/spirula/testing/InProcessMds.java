@@ -49,7 +49,7 @@ final class InProcessMds {
             return;
         }
         Config config = blueprint.config(name);
-        MdsDaemon started = new MdsDaemon(new MdsDaemon.Env(
+        MdsDaemon started = new MdsDaemon(new MdsDaemon.MdsDependencies(
                 config,
                 Runtime.getRuntime().maxMemory(),
                 reactor,

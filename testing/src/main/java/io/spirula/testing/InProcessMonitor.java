@@ -6,7 +6,7 @@ import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mgr.daemon.MgrDaemon;
-import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.mon.quorum.MonState;
@@ -71,7 +71,7 @@ final class InProcessMonitor {
                                 managerReactor,
                                 random,
                                 NettyMessenger.factory(managerReactor, random, DaemonMessages.REGISTRY),
-                                ModuleClients.REAL))));
+                                ModuleClientFactories.REAL))));
         started.start();
         daemon = started;
     }

@@ -33,7 +33,7 @@ final class InProcessOsd {
     private final ClusterBlueprint blueprint;
     private final NettyReactor reactor;
     private final RandomGenerator random;
-    private final MemoryStore.Disk disk = new MemoryStore.Disk();
+    private final MemoryStore.CommittedContents disk = new MemoryStore.CommittedContents();
     private @Nullable MemoryStore store;
     private @Nullable OsdDaemon daemon;
 
@@ -63,7 +63,7 @@ final class InProcessOsd {
         EntityName name = ClusterBlueprint.osdName(id);
         Config config = blueprint.config(name).with(Map.of("public_addr", "127.0.0.1"));
         MemoryStore opened = open();
-        OsdDaemon started = new OsdDaemon(new OsdDaemon.Env(
+        OsdDaemon started = new OsdDaemon(new OsdDaemon.OsdDependencies(
                 OsdSettings.of(config, "localhost", Map.of("hostname", "localhost")),
                 reactor,
                 random,

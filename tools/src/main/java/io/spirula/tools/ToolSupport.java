@@ -1,6 +1,7 @@
 package io.spirula.tools;
 
 import io.spirula.common.config.CommonOptions;
+import io.spirula.common.config.ConfigException;
 import io.spirula.common.types.EntityType;
 import java.io.File;
 import java.io.FileDescriptor;

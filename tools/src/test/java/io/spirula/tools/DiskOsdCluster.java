@@ -23,7 +23,7 @@ import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.location.LocationHook;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +57,7 @@ public final class DiskOsdCluster implements AutoCloseable {
         Bytes keyring = command("{'prefix':'auth get-or-create','entity':'osd.1',"
                 + "'caps':['mon','allow profile osd','mgr','allow profile osd','osd','allow *']}");
         Files.write(osdData.resolve("keyring"), keyring.toArray());
-        RocksStore.create(Files.createDirectory(osdData.resolve("store")));
+        RocksExtentStoreFactory.create(Files.createDirectory(osdData.resolve("store")));
         try (ObjectStore store = open(osdData)) {
             this.<Boolean>await(done ->
                     OsdDaemon.makeStore(store, cluster.fsid(), 1, Uuid.random(random), () -> done.accept(true)));
@@ -87,7 +87,7 @@ public final class DiskOsdCluster implements AutoCloseable {
         Keyring keyring = Keyring.load(osdData.resolve("keyring"));
         try (ObjectStore store = open(osdData)) {
             OsdDaemon daemon = await(done -> {
-                OsdDaemon osd = new OsdDaemon(new OsdDaemon.Env(
+                OsdDaemon osd = new OsdDaemon(new OsdDaemon.OsdDependencies(
                         OsdSettings.of(config, "localhost", Map.of("hostname", "localhost")),
                         reactor,
                         random,
@@ -115,8 +115,8 @@ public final class DiskOsdCluster implements AutoCloseable {
     }
 
     private ObjectStore open(Path data) throws TimeoutException {
-        return await(done -> done.accept(
-                RocksStore.open(data.resolve("store"), StoreOptions.DEFAULT, reactor, failure::completeExceptionally)));
+        return await(done -> done.accept(RocksExtentStoreFactory.open(
+                data.resolve("store"), StoreOptions.DEFAULT, reactor, failure::completeExceptionally)));
     }
 
     private <T> T await(Consumer<Consumer<T>> task) throws TimeoutException {

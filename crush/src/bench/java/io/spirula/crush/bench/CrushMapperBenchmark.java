@@ -3,7 +3,7 @@ package io.spirula.crush.bench;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushMapper;
-import io.spirula.crush.CrushWorkspace;
+import io.spirula.crush.CrushRuleExecutor;
 import io.spirula.crush.Rule;
 import java.util.Arrays;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public class CrushMapperBenchmark {
     private final int[] devices = new int[3];
     private int[] weights = new int[0];
     private CrushMapper mapper = new CrushMapper(CrushMap.empty());
-    private CrushWorkspace workspace = mapper.newWorkspace();
+    private CrushRuleExecutor workspace = mapper.newWorkspace();
     private int x;
 
     @Setup

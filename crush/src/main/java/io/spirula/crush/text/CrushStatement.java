@@ -12,7 +12,7 @@ public sealed interface CrushStatement {
 
     record Device(String id, String name, @Nullable String deviceClass) implements CrushStatement {}
 
-    record Type(String id, String name) implements CrushStatement {}
+    record BucketTypeDefinition(String id, String name) implements CrushStatement {}
 
     record BucketDefinition(
             String type, String name, List<BucketId> ids, String algorithm, List<String> hashes, List<BucketItem> items)
@@ -34,7 +34,7 @@ public sealed interface CrushStatement {
     sealed interface Step {
         record Take(String item, @Nullable String deviceClass) implements Step {}
 
-        record Set(String what, String value) implements Step {
+        record SetTunableStep(String what, String value) implements Step {
             /** The names of the {@code set_*} rule steps, in the order of their consecutive op codes. */
             public static final List<String> NAMES = List.of(
                     "set_choose_tries",

@@ -81,7 +81,7 @@ final class CrushTextParser {
     }
 
     private CrushStatement type() {
-        return new CrushStatement.Type(after("type", POSINT), lexeme(NAME));
+        return new CrushStatement.BucketTypeDefinition(after("type", POSINT), lexeme(NAME));
     }
 
     private CrushStatement bucket() {
@@ -117,7 +117,7 @@ final class CrushTextParser {
         expect("step");
         return first(
                 () -> new Step.Take(after("take", NAME), optional("class", NAME)),
-                () -> new Step.Set(expect(Step.Set.NAMES.toArray(String[]::new)), lexeme(POSINT)),
+                () -> new Step.SetTunableStep(expect(Step.SetTunableStep.NAMES.toArray(String[]::new)), lexeme(POSINT)),
                 this::choose,
                 () -> new Step.ChooseMsr(after("choosemsr", INTEGER), after("type", NAME)),
                 () -> onlyIf(word("emit"), new Step.Emit()));

@@ -5,13 +5,13 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.extent.ExtentStore;
-import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.extent.StoreFsck;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.memory.MemoryStore;
 import io.spirula.osd.store.simulated.SimulatedDevices;
@@ -41,11 +41,11 @@ final class ExtentStoreDisk {
     private static final int BLOCK = BlockFile.BLOCK;
 
     private final SimHost host;
-    private final SimDisk timing;
-    private final MemoryStore.Disk contents;
+    private final SimDiskTiming timing;
+    private final MemoryStore.CommittedContents contents;
     private final RandomGenerator random;
     private final StoreOptions options;
-    private final Compression compression;
+    private final CompressionPolicy compression;
 
     /** The names of the objects with injected bit rot. Clones have the name of their head. */
     private final Set<Bytes> rotten = new HashSet<>();
@@ -60,7 +60,8 @@ final class ExtentStoreDisk {
     /**
      * Creates simulated devices and fills them with the objects in {@code contents}, the disk of the reference model.
      */
-    ExtentStoreDisk(SimHost host, SimDisk timing, MemoryStore.Disk contents, RandomGenerator random) {
+    ExtentStoreDisk(
+            SimHost host, SimDiskTiming timing, MemoryStore.CommittedContents contents, RandomGenerator random) {
         this.host = host;
         this.timing = timing;
         this.contents = contents;
@@ -68,8 +69,8 @@ final class ExtentStoreDisk {
         options = new StoreOptions(
                 oneOf(16 << 10, 4 << 20), 0, oneOf(128 << 10, 512 << 10, 4 << 20), oneOf(4, 1000), Long.MAX_VALUE);
         compression = random.nextInt(4) > 0
-                ? Compression.NONE
-                : new Compression(Compression.Mode.FORCE, Compression.Algorithm.LZ4, 0.875);
+                ? CompressionPolicy.NONE
+                : new CompressionPolicy(CompressionPolicy.Mode.FORCE, CompressionPolicy.Algorithm.LZ4, 0.875);
         rebuild();
     }
 
@@ -85,7 +86,7 @@ final class ExtentStoreDisk {
         devices = new SimulatedDevices(random, CAPACITY_BYTES, false, options, timing::isCold);
         transactions = new CommitOrderTracker(this::failure);
         rotten.clear();
-        OfflineStore.fill(devices, options, contents.image().collections(), this::failure);
+        OfflineExtentStoreAccess.fill(devices, options, contents.image().collections(), this::failure);
     }
 
     /** Fails the simulation, even if the OSD catches the returned exception. */
@@ -205,10 +206,10 @@ final class ExtentStoreDisk {
             devices.powerFailure(life().workers);
         }
         knownRotten.clear();
-        OfflineStore found = OfflineStore.view(devices, options, this::failure);
+        OfflineExtentStoreAccess found = OfflineExtentStoreAccess.view(devices, options, this::failure);
         transactions.survivors(found.store).forEach(contents::apply);
         found.compare(contents.image().collections(), !rotten.isEmpty());
-        StoreCheck.run(devices, line -> {
+        StoreFsck.run(devices, line -> {
             if (rotten.isEmpty() || !line.matches(".*(checksum of the block|lost to damage).*")) {
                 throw failure("the check of the store finds: " + line);
             }
@@ -221,7 +222,7 @@ final class ExtentStoreDisk {
         devices.disk().failAfter(0, isFull ? SimulatedDisk.Fault.ENOSPC : SimulatedDisk.Fault.EIO);
     }
 
-    ObjectStore.Usage usage() {
+    ObjectStore.DiskSpaceUsage usage() {
         return life().store.usage();
     }
 
@@ -272,7 +273,7 @@ final class ExtentStoreDisk {
      * an empty Optional if the data is damaged.
      */
     private Optional<Bytes> read(CollectionId collection, ObjectId object) {
-        OfflineStore durable = OfflineStore.view(devices, options, this::failure);
+        OfflineExtentStoreAccess durable = OfflineExtentStoreAccess.view(devices, options, this::failure);
         return durable.store.exists(collection, object) ? durable.data(collection, object) : Optional.of(Bytes.EMPTY);
     }
 }

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
@@ -104,7 +104,7 @@ final class ModelCheckedStore implements ObjectStore {
         model.read(collection, object, offset, length, new ReadCallback() {
             @Override
             public void done(Bytes expected) {
-                real.read(collection, object, offset, length, new ComparedRead(object, expected, done));
+                real.read(collection, object, offset, length, new ComparingReadCallback(object, expected, done));
             }
 
             @Override
@@ -114,12 +114,12 @@ final class ModelCheckedStore implements ObjectStore {
         });
     }
 
-    private final class ComparedRead implements ReadCallback {
+    private final class ComparingReadCallback implements ReadCallback {
         private final ObjectId object;
         private final Bytes expected;
         private final ReadCallback reader;
 
-        ComparedRead(ObjectId object, Bytes expected, ReadCallback reader) {
+        ComparingReadCallback(ObjectId object, Bytes expected, ReadCallback reader) {
             this.object = object;
             this.expected = expected;
             this.reader = reader;
@@ -231,7 +231,7 @@ final class ModelCheckedStore implements ObjectStore {
     }
 
     @Override
-    public Usage usage() {
+    public DiskSpaceUsage usage() {
         return real.usage();
     }
 
@@ -242,7 +242,7 @@ final class ModelCheckedStore implements ObjectStore {
 
     /** Ignores the pools' compression settings, because the seed decides which disks compress. */
     @Override
-    public void compress(LongFunction<Compression> ofPool) {}
+    public void compress(LongFunction<CompressionPolicy> ofPool) {}
 
     @Override
     public void watchQuotas(LongPredicate isAtQuota) {
@@ -250,8 +250,8 @@ final class ModelCheckedStore implements ObjectStore {
     }
 
     /**
-     * Returns how long the oldest I/O has been stuck on the hanging {@link SimDisk}. The value comes from the in-memory
-     * reference model, because the production store's simulated devices complete every I/O at once.
+     * Returns how long the oldest I/O has been stuck on the hanging {@link SimDiskTiming}. The value comes from the
+     * in-memory reference model, because the production store's simulated devices complete every I/O at once.
      */
     @Override
     public Duration oldestOperationAge() {

@@ -60,7 +60,7 @@ public final class MonitorWorkload {
     private final SimCluster cluster;
     private final SimNetwork network;
     private final List<SimMonitor> monitors;
-    private final List<Client> clients = new ArrayList<>();
+    private final List<ConfigKeyClient> clients = new ArrayList<>();
     private final CompletableFuture<Rados> administrator;
     private boolean administering;
     private final MonitorInvariants invariants;
@@ -80,7 +80,7 @@ public final class MonitorWorkload {
         monitors = cluster.monitors();
         invariants = new MonitorInvariants(monitors);
         for (int i = 0; i < settings.clients; i++) {
-            clients.add(new Client(i));
+            clients.add(new ConfigKeyClient(i));
         }
         administrator = cluster.connect(new SimHost(simulation, "client.administrator"));
     }
@@ -116,7 +116,7 @@ public final class MonitorWorkload {
         await("all monitors are in the quorum", this::hasFullQuorum);
         elect(oneOf(STRATEGIES));
         await("the election strategy is set", () -> !administering);
-        clients.forEach(Client::think);
+        clients.forEach(ConfigKeyClient::think);
         if (random.nextBoolean()) {
             rebuild();
         }
@@ -133,7 +133,7 @@ public final class MonitorWorkload {
                 "all requests are answered and all monitors are in the quorum",
                 () -> hasFullQuorum() && !administering && clients.stream().noneMatch(c -> c.busy));
         await("all monitors have the same versions", invariants::allHaveTheSame);
-        for (Client client : clients) {
+        for (ConfigKeyClient client : clients) {
             client.acknowledged.forEach(key -> invariants.requireKey("config-key", key));
         }
     }
@@ -383,7 +383,7 @@ public final class MonitorWorkload {
     // ---- clients
 
     /** A client that sets and reads config-keys, one command at a time. */
-    private final class Client {
+    private final class ConfigKeyClient {
         private final int id;
         private final SimHost host;
         private final CompletableFuture<Rados> rados;
@@ -391,7 +391,7 @@ public final class MonitorWorkload {
         private boolean busy;
         private String now = "";
 
-        Client(int id) {
+        ConfigKeyClient(int id) {
             this.id = id;
             host = new SimHost(simulation, "client." + id);
             rados = cluster.connect(host);

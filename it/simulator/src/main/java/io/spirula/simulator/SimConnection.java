@@ -5,7 +5,7 @@ import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.ConnectionPolicy;
-import io.spirula.common.msgr.ForbiddenMessage;
+import io.spirula.common.msgr.ForbiddenMessageException;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -143,7 +143,7 @@ final class SimConnection implements Connection {
         simulation.trace(payload.data().crc32c(-1));
         try {
             messenger.dispatcher().dispatch(this, DaemonMessages.REGISTRY.decodeFrom(peerType, payload));
-        } catch (ForbiddenMessage e) {
+        } catch (ForbiddenMessageException e) {
             if (!messenger.network.toleratesForbiddenMessages()) {
                 throw e;
             }

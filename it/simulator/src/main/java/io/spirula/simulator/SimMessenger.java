@@ -235,11 +235,11 @@ public final class SimMessenger implements Messenger {
     }
 
     /** Runs the authentication exchange of one connection directly between the client's and the server's code. */
-    private record SimHandshake(AuthClient.Exchange client, AuthServer server, EntityType clientType) {
+    private record SimHandshake(AuthClient.ClientAuthHandshake client, AuthServer server, EntityType clientType) {
         private static final int MOST_ROUNDS = 10;
 
         AuthServer.Reply.@Nullable Done run() {
-            AuthServer.Exchange exchange = server.begin(clientType);
+            AuthServer.ServerAuthHandshake exchange = server.begin(clientType);
             AuthClient.Request request = client.request();
             if (!server.settings().methods(clientType).contains(request.method())) {
                 refuse(request.method(), 95);
@@ -252,7 +252,7 @@ public final class SimMessenger implements Messenger {
             AuthServer.Reply reply = exchange.request(request.method(), mode, request.payload());
             for (int round = 0; round < MOST_ROUNDS; round++) {
                 switch (reply) {
-                    case AuthServer.Reply.More more -> reply = exchange.more(client.replyMore(more.payload()));
+                    case AuthServer.Reply.NeedsMoreData more -> reply = exchange.more(client.replyMore(more.payload()));
                     case AuthServer.Reply.Denied denied -> {
                         refuse(request.method(), denied.errno());
                         return null;

@@ -2,12 +2,12 @@ package io.spirula.simulator;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.common.mgrlink.ManagerLink;
-import io.spirula.common.mgrlink.MonitorLink;
+import io.spirula.common.mgrlink.MgrToMonInterface;
+import io.spirula.common.mgrlink.MonToMgrInterface;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mgr.daemon.MgrDaemon;
-import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.store.KeyValueStore;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * with the data that the disk had made durable.
  */
 public final class SimMonitor {
-    private record Write(StoreTransaction transaction, Runnable durable) {}
+    private record PendingStoreWrite(StoreTransaction transaction, Runnable durable) {}
 
     private final int rank;
     private final ClusterBlueprint blueprint;
@@ -35,9 +35,9 @@ public final class SimMonitor {
     private final Function<Instant, MonMap> firstMap;
     private final SimHost host;
     private final RandomGenerator random;
-    private final SimDisk disk;
+    private final SimDiskTiming disk;
     private final MemoryKeyValueStore store = new MemoryKeyValueStore();
-    private final ArrayDeque<Write> uncommitted = new ArrayDeque<>();
+    private final ArrayDeque<PendingStoreWrite> uncommitted = new ArrayDeque<>();
     private MonDaemon daemon;
     private @Nullable MgrDaemon manager;
     private @Nullable Config managerConfig;
@@ -57,7 +57,7 @@ public final class SimMonitor {
         Simulation simulation = network.simulation();
         host = new SimHost(simulation, "mon." + name());
         random = simulation.newRandom();
-        disk = new SimDisk(host, simulation.newRandom());
+        disk = new SimDiskTiming(host, simulation.newRandom());
         MonDaemon.makeStore(store, firstMap.apply(host.now()), blueprint.keyring());
         daemon = run();
     }
@@ -106,10 +106,11 @@ public final class SimMonitor {
         return started;
     }
 
-    private MgrDaemon createManager(MonitorLink link, ManagerLink.Context context) {
+    private MgrDaemon createManager(MgrToMonInterface link, MonToMgrInterface.StartupContext context) {
         // The modules' clients have threads, which would make a run depend on more than its seed.
         manager = new MgrDaemon(
-                new MgrDaemon.Env(host, random, network.messengers(host), ModuleClients.NONE, this::managerFailed),
+                new MgrDaemon.Env(
+                        host, random, network.messengers(host), ModuleClientFactories.NONE, this::managerFailed),
                 link,
                 context);
         managerConfig = context.config();
@@ -131,9 +132,9 @@ public final class SimMonitor {
     }
 
     private void commit(StoreTransaction transaction, Runnable durable) {
-        uncommitted.add(new Write(transaction, durable));
+        uncommitted.add(new PendingStoreWrite(transaction, durable));
         disk.write(() -> {
-            Write oldest = uncommitted.remove();
+            PendingStoreWrite oldest = uncommitted.remove();
             store.apply(oldest.transaction);
             afterWrite.run();
             if (host.isUp()) {

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNetwork {
     /** A callback that inspects each message when it is sent, and may drop it. */
-    public interface Observer {
+    public interface MessageInterceptor {
         /** Returns true to deliver the message, or false to drop it and break its connection. */
         boolean sent(SimHost from, Message message);
     }
 
-    private record Direction(SimHost from, SimHost to) {}
+    private record DirectedHostPair(SimHost from, SimHost to) {}
 
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -37,13 +37,13 @@ public final class SimNetwork {
     /** The hosts by address, also while no process listens there. */
     private final Map<String, SimHost> hosts = new HashMap<>();
 
-    private final Set<Direction> cuts = new HashSet<>();
+    private final Set<DirectedHostPair> cuts = new HashSet<>();
     private long leastDelayNanos = 50_000;
     private long mostDelayNanos = 500_000;
     private long usualMostNanos = mostDelayNanos;
     private int nextPort = 6800;
     private boolean toleratesForbiddenMessages;
-    private final List<Observer> observers = new ArrayList<>();
+    private final List<MessageInterceptor> observers = new ArrayList<>();
 
     public SimNetwork(Simulation simulation) {
         this.simulation = simulation;
@@ -81,14 +81,14 @@ public final class SimNetwork {
     }
 
     /** Registers an observer of all messages that are sent from now on. */
-    public void observe(Observer observer) {
+    public void observe(MessageInterceptor observer) {
         observers.add(observer);
     }
 
     /** Passes a sent message to all observers. Returns false if one of them drops it. */
     boolean sent(SimHost from, Message message) {
         boolean mayArrive = true;
-        for (Observer observer : observers) {
+        for (MessageInterceptor observer : observers) {
             mayArrive &= observer.sent(from, message);
         }
         return mayArrive;
@@ -114,7 +114,7 @@ public final class SimNetwork {
 
     /** Cuts one direction between two hosts until {@link #heal}, or {@link #restore} for the same hosts. */
     public void cut(SimHost from, SimHost to) {
-        cuts.add(new Direction(from, to));
+        cuts.add(new DirectedHostPair(from, to));
     }
 
     /** Cuts both directions between a host and all others. */
@@ -147,7 +147,7 @@ public final class SimNetwork {
     }
 
     public void restore(SimHost from, SimHost to) {
-        cuts.remove(new Direction(from, to));
+        cuts.remove(new DirectedHostPair(from, to));
     }
 
     public void heal() {
@@ -155,7 +155,7 @@ public final class SimNetwork {
     }
 
     boolean isCut(SimHost from, SimHost to) {
-        return !cuts.isEmpty() && cuts.contains(new Direction(from, to));
+        return !cuts.isEmpty() && cuts.contains(new DirectedHostPair(from, to));
     }
 
     Simulation simulation() {

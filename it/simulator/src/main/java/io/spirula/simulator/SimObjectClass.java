@@ -4,8 +4,8 @@ import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.ObjectClassRegistry;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class SimObjectClass implements ObjectClass {
     }
 
     /** Appends the name of an xattr to the object's data, and then the xattr's value if it exists. */
-    private static ClassMethod.Result quote(ClassContext object, Bytes name) {
+    private static ClassMethod.Result quote(ClassMethodContext object, Bytes name) {
         object.write(object.size(), name);
         Bytes value = object.attribute(name);
         if (value != null) {

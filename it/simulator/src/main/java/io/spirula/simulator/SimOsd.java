@@ -14,7 +14,7 @@ import io.spirula.osd.daemon.OsdSettings;
 import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.location.LocationHook;
 import io.spirula.osd.pg.PlacementGroup;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -54,9 +54,9 @@ public final class SimOsd {
     private final SimHost host;
     private final SimHost operator;
     private final RandomGenerator random;
-    private final SimDisk disk;
-    private final MemoryStore.Disk contents = new MemoryStore.Disk(DISK_BYTES);
-    private final MemoryStore.Disk beforeLoss = new MemoryStore.Disk();
+    private final SimDiskTiming disk;
+    private final MemoryStore.CommittedContents contents = new MemoryStore.CommittedContents(DISK_BYTES);
+    private final MemoryStore.CommittedContents beforeLoss = new MemoryStore.CommittedContents();
     private final Uuid fsid;
     private final @Nullable ExtentStoreDisk real;
     private MemoryStore store;
@@ -84,7 +84,7 @@ public final class SimOsd {
         Simulation simulation = network.simulation();
         host = new SimHost(simulation, "osd." + id);
         random = simulation.newRandom();
-        disk = new SimDisk(host, simulation.newRandom());
+        disk = new SimDiskTiming(host, simulation.newRandom());
         fsid = Uuid.random(random);
         contents.operationAge(disk::oldestOperationAge);
         makeStore();
@@ -127,7 +127,7 @@ public final class SimOsd {
      * Returns the durable contents of the OSD's disk. A caller that modifies them must call {@link #contentsChanged}
      * afterwards.
      */
-    public MemoryStore.Disk contents() {
+    public MemoryStore.CommittedContents contents() {
         return contents;
     }
 
@@ -143,11 +143,13 @@ public final class SimOsd {
      * {@link MemoryStore#damage}). If the OSD runs the production store, data is corrupted on the simulated device
      * where possible, and corrupting the object's size restarts the OSD.
      */
-    public boolean damage(CollectionId collection, ObjectId object, MemoryStore.DamageTarget part) {
-        if (real == null || part == MemoryStore.DamageTarget.RECORD || part == MemoryStore.DamageTarget.PAIR) {
+    public boolean damage(CollectionId collection, ObjectId object, MemoryStore.DamagedObjectPart part) {
+        if (real == null
+                || part == MemoryStore.DamagedObjectPart.RECORD
+                || part == MemoryStore.DamagedObjectPart.PAIR) {
             return store.damage(collection, object, part);
         }
-        if (part == MemoryStore.DamageTarget.BLOCK) {
+        if (part == MemoryStore.DamagedObjectPart.BLOCK) {
             Bytes data = store.data(collection, object);
             return data != null && real.rot(collection, object, data) || store.damage(collection, object, part);
         }
@@ -163,7 +165,7 @@ public final class SimOsd {
         return store.isDamaged(collection, object) || real != null && real.isRotten(collection, object);
     }
 
-    public ObjectStore.Usage usage() {
+    public ObjectStore.DiskSpaceUsage usage() {
         return real == null ? store.usage() : real.usage();
     }
 
@@ -176,7 +178,7 @@ public final class SimOsd {
     }
 
     /** Returns the contents that the disk had before the last {@link #replaceDisk} or {@link #loseRecords}. */
-    public MemoryStore.Disk beforeLoss() {
+    public MemoryStore.CommittedContents beforeLoss() {
         return beforeLoss;
     }
 
@@ -199,7 +201,7 @@ public final class SimOsd {
         for (CollectionId collection : offline.collections()) {
             ShardPgId pg = collection.pg();
             if (pg != null && choices.nextBoolean()) {
-                ObjectId meta = PgMeta.objectOf(pg);
+                ObjectId meta = PgMetaObject.objectOf(pg);
                 for (ObjectId object : offline.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE)) {
                     if (!object.equals(meta) && choices.nextInt(3) == 0) {
                         loss.add(collection, new ObjectChange.Remove(object));
@@ -217,7 +219,7 @@ public final class SimOsd {
         contentsChanged();
     }
 
-    public SimDisk disk() {
+    public SimDiskTiming disk() {
         return disk;
     }
 
@@ -252,7 +254,7 @@ public final class SimOsd {
                 .config(ClusterBlueprint.osdName(id))
                 .with(Map.of("public_addr", "10." + id / 256 + ".1." + id % 256, "osd_crush_initial_weight", "1"))
                 .with(real == null ? Map.of() : SMALL_PUSHES);
-        OsdDaemon started = new OsdDaemon(new OsdDaemon.Env(
+        OsdDaemon started = new OsdDaemon(new OsdDaemon.OsdDependencies(
                 OsdSettings.of(config, crushHost, Map.of("hostname", host.name())),
                 host,
                 random,

@@ -52,7 +52,7 @@ class FullClusterTest extends ClusterScenario {
     private void start(String type) {
         small.contents().resize(SMALL_DISK_BYTES);
         small.aroundWrites(() -> {}, () -> {
-            ObjectStore.Usage usage = small.store().usage();
+            ObjectStore.DiskSpaceUsage usage = small.store().usage();
             mostUsedBytes = Math.max(mostUsedBytes, usage.dataBytes() + usage.omapBytes());
         });
         var connected =

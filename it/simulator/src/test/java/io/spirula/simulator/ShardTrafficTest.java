@@ -74,7 +74,7 @@ class ShardTrafficTest extends ErasureScenario {
     }
 
     private void lose(int shard) {
-        store(shard).damage(collection(shard), object(), MemoryStore.DamageTarget.RECORD);
+        store(shard).damage(collection(shard), object(), MemoryStore.DamagedObjectPart.RECORD);
         command("{\"prefix\":\"pg repair\",\"pgid\":\"" + pg + "\"}");
         simulation.runFor(Duration.ofSeconds(30));
         assertThat(repairs).isEmpty();

@@ -2,7 +2,7 @@ package io.spirula.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.simulator.store.StoreRun;
+import io.spirula.simulator.store.ObjectStoreSimulationRun;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class StoreSimulationTest {
     void theStoreSurvivesAllKindsOfFaults() {
         Map<String, Integer> totals = new TreeMap<>();
         for (int seed = 1; seed <= 60; seed++) {
-            StoreRun.of(seed).forEach((what, times) -> totals.merge(what, times, Integer::sum));
+            ObjectStoreSimulationRun.of(seed).forEach((what, times) -> totals.merge(what, times, Integer::sum));
         }
 
         assertThat(totals).containsKeys("power failures", "kills", "interrupted starts", "full", "damaged reads");
@@ -22,23 +22,23 @@ class StoreSimulationTest {
     /** On a fragmented device, a small write got one extent across the end of a shard, where reads did not find it. */
     @Test
     void aSmallWriteAcrossTwoShardsIsReadBack() {
-        assertThat(StoreRun.of(616)).containsKey("full");
+        assertThat(ObjectStoreSimulationRun.of(616)).containsKey("full");
     }
 
     /** A store that was closing left out a transaction that had failed, and stored the later ones. */
     @Test
     void noTransactionFollowsOneThatFailsDuringAStop() {
-        assertThat(StoreRun.of(1878)).containsKey("recounts");
+        assertThat(ObjectStoreSimulationRun.of(1878)).containsKey("recounts");
     }
 
     /** A read that was planned before a change of collections did not keep the next writes from its blocks. */
     @Test
     void aReadThatStartsLateFindsItsBlocksUnchanged() {
-        assertThat(StoreRun.of(103_086)).containsKey("reads");
+        assertThat(ObjectStoreSimulationRun.of(103_086)).containsKey("reads");
     }
 
     @Test
     void aSeedDecidesTheWholeRun() {
-        assertThat(StoreRun.of(7)).isEqualTo(StoreRun.of(7));
+        assertThat(ObjectStoreSimulationRun.of(7)).isEqualTo(ObjectStoreSimulationRun.of(7));
     }
 }

@@ -3,8 +3,8 @@ package io.spirula.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
@@ -103,13 +103,13 @@ class UnfoundTest extends ClusterScenario {
         assertThatThrownBy(() -> await(reading)).hasMessageStartingWith("ENOENT");
     }
 
-    private Outcome ask(String command, String more) {
-        Outcome[] outcome = new Outcome[1];
+    private CommandHandlerResult ask(String command, String more) {
+        CommandHandlerResult[] outcome = new CommandHandlerResult[1];
         String json = "{\"prefix\":\"" + command + "\",\"pgid\":\"" + pg + "\"" + more + "}";
         asked.host()
                 .execute(() -> outcome[0] = asked.daemon()
                         .commandTable()
-                        .run(CommandCall.parse(List.of(json), Bytes.EMPTY, CommandCall.Caller.NOBODY)));
+                        .run(CommandInvocation.parse(List.of(json), Bytes.EMPTY, CommandInvocation.Caller.NOBODY)));
         await(command + " is answered", () -> outcome[0] != null);
         return Objects.requireNonNull(outcome[0]);
     }
@@ -137,7 +137,7 @@ class UnfoundTest extends ClusterScenario {
         CompletableFuture<String> reading = read("o1");
         simulation.runFor(Duration.ofSeconds(20));
         assertThat(reading).isNotDone();
-        Outcome early = ask("mark_unfound_lost", ",\"mulcmd\":\"revert\"");
+        CommandHandlerResult early = ask("mark_unfound_lost", ",\"mulcmd\":\"revert\"");
         assertThat(early.text())
                 .isEqualTo("pg has 2 unfound objects but we haven't probed all sources, not marking lost");
         current.restart();
@@ -154,7 +154,7 @@ class UnfoundTest extends ClusterScenario {
         CompletableFuture<String> waiting = read("o1");
         command("{\"prefix\":\"osd lost\",\"id\":" + current.id() + ",\"yes_i_really_mean_it\":true}");
         simulation.runFor(Duration.ofSeconds(5));
-        Outcome marked = ask("mark_unfound_lost", ",\"mulcmd\":\"" + how + "\"");
+        CommandHandlerResult marked = ask("mark_unfound_lost", ",\"mulcmd\":\"" + how + "\"");
         assertThat(marked.result()).isZero();
         if (reverts) {
             assertThat(await(waiting)).isEqualTo("one");

@@ -12,8 +12,8 @@ import io.spirula.common.message.mgr.MgrCommand;
 import io.spirula.common.message.mgr.MgrCommandReply;
 import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.message.mgr.MgrReport;
-import io.spirula.common.monclient.CommandOutcome;
 import io.spirula.common.monclient.MonClientException;
+import io.spirula.common.monclient.MonCommandResult;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.types.EntityAddrs;
@@ -42,18 +42,18 @@ public final class DaemonCommandClient {
      * @param connection returns null while the daemon cannot be reached
      * @param waitingFor describes the daemon for the error at a timeout
      */
-    private record Target(Supplier<@Nullable Connection> connection, Supplier<String> waitingFor) {}
+    private record CommandDestination(Supplier<@Nullable Connection> connection, Supplier<String> waitingFor) {}
 
     private static final class PendingCommand {
-        final Target target;
+        final CommandDestination target;
         final Message message;
-        final CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
+        final CompletableFuture<MonCommandResult> answer = new CompletableFuture<>();
         Reactor.Timer deadline = () -> {};
 
         @Nullable
         Connection sentOn;
 
-        PendingCommand(Target target, Message message) {
+        PendingCommand(CommandDestination target, Message message) {
             this.target = target;
             this.message = message;
         }
@@ -77,7 +77,7 @@ public final class DaemonCommandClient {
         this.fsid = fsid;
     }
 
-    public CompletableFuture<CommandOutcome> osd(int osd, String json, Bytes input, Duration timeout) {
+    public CompletableFuture<MonCommandResult> osd(int osd, String json, Bytes input, Duration timeout) {
         OsdMap map = objecter.map();
         if (map != null && !map.exists(osd)) {
             return failed(Errno.ENOENT, "osd." + osd + " does not exist");
@@ -85,11 +85,11 @@ public final class DaemonCommandClient {
         if (map != null && !map.isUp(osd)) {
             return failed(Errno.ENXIO, "osd." + osd + " is down");
         }
-        var target = new Target(() -> objecter.connectionTo(osd), () -> "from osd." + osd);
+        var target = new CommandDestination(() -> objecter.connectionTo(osd), () -> "from osd." + osd);
         return submit(target, false, json, input, timeout);
     }
 
-    public CompletableFuture<CommandOutcome> pg(PgId pg, String json, Bytes input, Duration timeout) {
+    public CompletableFuture<MonCommandResult> pg(PgId pg, String json, Bytes input, Duration timeout) {
         OsdMap map = objecter.map();
         if (map != null && map.pool(pg.pool()) == null) {
             return failed(Errno.ENOENT, "placement group " + pg + " does not exist");
@@ -99,7 +99,8 @@ public final class DaemonCommandClient {
             objecter.requestNewerMap();
             return CompletableFuture.failedFuture(refusal.exception());
         }
-        var target = new Target(() -> objecter.connectionTo(pg), () -> "from the primary OSD of placement group " + pg);
+        var target = new CommandDestination(
+                () -> objecter.connectionTo(pg), () -> "from the primary OSD of placement group " + pg);
         return submit(target, false, json, input, timeout);
     }
 
@@ -108,14 +109,14 @@ public final class DaemonCommandClient {
      *
      * @param tell whether the command is for the manager daemon ({@code ceph tell mgr}) instead of its modules
      */
-    public CompletableFuture<CommandOutcome> manager(String json, Bytes input, boolean tell, Duration timeout) {
+    public CompletableFuture<MonCommandResult> manager(String json, Bytes input, boolean tell, Duration timeout) {
         Supplier<String> waitingFor = () ->
                 managerAddrs.isEmpty() ? "because there is no active manager" : "from the manager at " + managerAddrs;
-        return submit(new Target(this::managerConnection, waitingFor), !tell, json, input, timeout);
+        return submit(new CommandDestination(this::managerConnection, waitingFor), !tell, json, input, timeout);
     }
 
     /** Sends a command to one monitor, given by its name or rank. */
-    public CompletableFuture<CommandOutcome> monitor(
+    public CompletableFuture<MonCommandResult> monitor(
             MonMap map, String nameOrRank, String json, Bytes input, Duration timeout) {
         String name = nameOrRank;
         if (map.rank(name) < 0 && name.matches("\\d{1,4}") && Integer.parseInt(name) < map.size()) {
@@ -126,16 +127,16 @@ public final class DaemonCommandClient {
             return failed(Errno.ENOENT, "there is no monitor " + nameOrRank);
         }
         String from = "from mon." + name + " at " + addrs;
-        var target = new Target(() -> messenger.connect(EntityType.MON, addrs), () -> from);
+        var target = new CommandDestination(() -> messenger.connect(EntityType.MON, addrs), () -> from);
         return submit(target, false, json, input, timeout);
     }
 
-    private static CompletableFuture<CommandOutcome> failed(int errno, String what) {
+    private static CompletableFuture<MonCommandResult> failed(int errno, String what) {
         return CompletableFuture.failedFuture(new MonClientException(errno, what));
     }
 
-    private CompletableFuture<CommandOutcome> submit(
-            Target target, boolean forModules, String json, Bytes input, Duration timeout) {
+    private CompletableFuture<MonCommandResult> submit(
+            CommandDestination target, boolean forModules, String json, Bytes input, Duration timeout) {
         long tid = ++lastTid;
         List<String> words = List.of(json);
         Message message =
@@ -228,8 +229,8 @@ public final class DaemonCommandClient {
     /** Handles a message. Returns false if it does not belong to a command. */
     public boolean dispatch(Message message) {
         switch (message) {
-            case CommandReply r -> complete(r.tid(), new CommandOutcome(r.result(), r.text(), r.output()));
-            case MgrCommandReply r -> complete(r.tid(), new CommandOutcome(r.result(), r.text(), r.output()));
+            case CommandReply r -> complete(r.tid(), new MonCommandResult(r.result(), r.text(), r.output()));
+            case MgrCommandReply r -> complete(r.tid(), new MonCommandResult(r.result(), r.text(), r.output()));
             default -> {
                 return false;
             }
@@ -237,7 +238,7 @@ public final class DaemonCommandClient {
         return true;
     }
 
-    private void complete(long tid, CommandOutcome outcome) {
+    private void complete(long tid, MonCommandResult outcome) {
         PendingCommand command = pending.remove(tid);
         if (command != null) {
             command.deadline.cancel();

@@ -144,7 +144,7 @@ public final class Objecter {
             op.listener.failed(refusal.errno(), refusal.reason());
             return;
         }
-        PgTarget target = op.target;
+        PgMappingAtEpoch target = op.target;
         if (target == null) {
             op.session = null;
             if (placement != null) {
@@ -152,7 +152,7 @@ public final class Objecter {
             }
             return;
         }
-        if (target.primary() == PgTarget.NO_PRIMARY) {
+        if (target.primary() == PgMappingAtEpoch.NO_PRIMARY) {
             op.session = null;
             requestNewerMap();
             return;
@@ -170,7 +170,7 @@ public final class Objecter {
     }
 
     private void send(Operation op, OsdSession session) {
-        PgTarget target = Objects.requireNonNull(op.target);
+        PgMappingAtEpoch target = Objects.requireNonNull(op.target);
         op.blocked = !session.backoffs.isEmpty() && session.backoffs.covers(target.shard(), op.object);
         Connection connection = session.connection;
         if (op.blocked || connection == null) {
@@ -313,7 +313,7 @@ public final class Objecter {
             placement = new PgMappingCache(map, null);
             boolean skippedMaps = skipped;
             lingers.scan(
-                    registration -> registration.calcTarget(placement, skippedMaps) != Operation.TargetChange.NONE);
+                    registration -> registration.calcTarget(placement, skippedMaps) != Operation.MapChangeEffect.NONE);
             scan(all, map, skipped);
             sessions.mapIs(map);
             skipped = false;
@@ -481,7 +481,7 @@ public final class Objecter {
             return null;
         }
         int primary = placement.target(pg.pool(), pool, pg.seed()).primary();
-        return primary == PgTarget.NO_PRIMARY ? null : connectionTo(primary);
+        return primary == PgMappingAtEpoch.NO_PRIMARY ? null : connectionTo(primary);
     }
 
     // Time.

@@ -74,7 +74,7 @@ public final class Operation {
     boolean askedForNewestMap;
 
     @Nullable
-    PgTarget target;
+    PgMappingAtEpoch target;
 
     /**
      * The error with which this operation must fail, because the newest OSD map forbids requests to its pool; otherwise
@@ -138,7 +138,7 @@ public final class Operation {
     }
 
     /** The effect of a new OSD map on an operation: none, the operation must be resent, or its pool is missing. */
-    enum TargetChange {
+    enum MapChangeEffect {
         NONE,
         RESEND,
         NO_POOL
@@ -148,12 +148,12 @@ public final class Operation {
      * Computes the operation's PG and primary OSD under an OSD map, and returns whether the operation must be resent or
      * its pool is missing. Ceph: _calc_target.
      */
-    TargetChange calcTarget(@Nullable PgMappingCache now, boolean skippedMaps) {
+    MapChangeEffect calcTarget(@Nullable PgMappingCache now, boolean skippedMaps) {
         PgPool base = now == null ? null : now.pool(currentTarget.pool());
         refusal = now == null ? null : now.refusal(currentTarget.pool());
         if (now == null || base == null || refusal != null) {
             target = null;
-            return refusal == null ? TargetChange.NO_POOL : TargetChange.RESEND;
+            return refusal == null ? MapChangeEffect.NO_POOL : MapChangeEffect.RESEND;
         }
         boolean forced = skippedMaps || base.lastForceOpResend() > resendsSeen;
         resendsSeen = now.epoch();
@@ -161,18 +161,18 @@ public final class Operation {
         refusal = poolId == currentTarget.pool() ? null : now.refusal(poolId);
         if (refusal != null) {
             target = null;
-            return TargetChange.RESEND;
+            return MapChangeEffect.RESEND;
         }
         PgPool pool = poolId == currentTarget.pool() ? base : Objects.requireNonNull(now.pool(poolId));
         if (object.pool() != poolId || target == null) {
             object = PgMappingCache.object(currentTarget, poolId, pool);
         }
-        PgTarget next = now.target(poolId, pool, object.hash());
+        PgMappingAtEpoch next = now.target(poolId, pool, object.hash());
         boolean wasPaused = paused;
         paused = now.pauses(this, base);
         boolean changed = !next.equals(target);
         target = next;
-        return changed || forced || wasPaused && !paused ? TargetChange.RESEND : TargetChange.NONE;
+        return changed || forced || wasPaused && !paused ? MapChangeEffect.RESEND : MapChangeEffect.NONE;
     }
 
     /** Describes what the operation waits for, for the error at its timeout. */
@@ -185,7 +185,7 @@ public final class Operation {
         if (paused) {
             return what + "paused, because the cluster or the pool is full or has the pause flag";
         }
-        if (target.primary() == PgTarget.NO_PRIMARY) {
+        if (target.primary() == PgMappingAtEpoch.NO_PRIMARY) {
             return what + "placement group " + pg + " has no primary OSD";
         }
         if (blocked) {

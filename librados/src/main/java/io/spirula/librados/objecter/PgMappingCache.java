@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** One OSD map with a cache of PG mappings, so that CRUSH runs only once per PG and epoch. */
 final class PgMappingCache {
     final OsdMap map;
-    private final Map<PgId, PgTarget> targets = new HashMap<>();
+    private final Map<PgId, PgMappingAtEpoch> targets = new HashMap<>();
     private final Map<Long, Optional<PoolAccessError>> refusals = new HashMap<>();
     /** The error for all operations if a newer OSD map has arrived that cannot be decoded; otherwise null. */
     final @Nullable PoolAccessError outdated;
@@ -81,9 +81,9 @@ final class PgMappingCache {
         };
     }
 
-    PgTarget target(long poolId, PgPool pool, int hash) {
+    PgMappingAtEpoch target(long poolId, PgPool pool, int hash) {
         PgId pg = new PgId(poolId, pool.pgOf(hash));
-        PgTarget known = targets.get(pg);
+        PgMappingAtEpoch known = targets.get(pg);
         if (known == null) {
             known = compute(pg, pool);
             targets.put(pg, known);
@@ -91,8 +91,8 @@ final class PgMappingCache {
         return known;
     }
 
-    private PgTarget compute(PgId pg, PgPool pool) {
-        return new PgTarget(
+    private PgMappingAtEpoch compute(PgId pg, PgPool pool) {
+        return new PgMappingAtEpoch(
                 map.primaryShard(pg),
                 map.pgToUpActing(pg),
                 pool.size(),

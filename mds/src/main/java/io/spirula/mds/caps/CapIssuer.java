@@ -36,7 +36,7 @@ public final class CapIssuer {
     private static final int DATA_ACCESS = FILE_READ | ANY_FILE_WRITE;
 
     /** A directory of which a snapshot is being taken. Clients get no write caps below it meanwhile. */
-    public record SnapshotFreeze(Inode directory, boolean isSubvolume) {}
+    public record DirectoryBeingSnapshotted(Inode directory, boolean isSubvolume) {}
 
     private final RankContext fs;
     private final PurgeQueue purgeQueue;
@@ -151,15 +151,15 @@ public final class CapIssuer {
         return true;
     }
 
-    public void freeze(SnapshotFreeze freeze) {
+    public void freeze(DirectoryBeingSnapshotted freeze) {
         countFreeze(freeze, 1);
     }
 
-    public void thaw(SnapshotFreeze freeze) {
+    public void thaw(DirectoryBeingSnapshotted freeze) {
         countFreeze(freeze, -1);
     }
 
-    private void countFreeze(SnapshotFreeze freeze, int added) {
+    private void countFreeze(DirectoryBeingSnapshotted freeze, int added) {
         frozen.merge(freeze.directory, added, Integer::sum);
         frozen.remove(freeze.directory, 0);
         freezesOutsideSubvolumes += freeze.isSubvolume ? 0 : added;
@@ -191,7 +191,7 @@ public final class CapIssuer {
         if (!cap.isRevoking()) {
             // A reply has no epoch barrier. The bits for the OSDs then follow in a message of their own.
             int fenced = cap.session.epochBarrier() < epochBarrier ? FILE_READ | FILE_WRITE | FILE_BUFFER : 0;
-            var holders = new CapSummary(cap.inode);
+            var holders = new InodeCapSummary(cap.inode);
             bits |= (offered | holders.due(cap)) & ~forbidden(cap, holders) & ~unavailable(cap, holders) & ~fenced;
         }
         if ((bits & FILE_WRITE) != 0) {
@@ -216,7 +216,7 @@ public final class CapIssuer {
         if (!active || inode.isReplica()) {
             return;
         }
-        var holders = new CapSummary(inode);
+        var holders = new InodeCapSummary(inode);
         for (Cap cap : inode.caps()) {
             int lost = cap.issued() & forbidden(cap, holders);
             if (lost != 0) {
@@ -229,7 +229,7 @@ public final class CapIssuer {
         if (holders.sharesInlineData) {
             moveInlineData(inode);
         }
-        holders = new CapSummary(inode); // Stays valid below: the caps due to clients never conflict.
+        holders = new InodeCapSummary(inode); // Stays valid below: the caps due to clients never conflict.
         int granted = 0;
         for (Cap cap : inode.caps()) {
             int ofOthers = granted | holders.heldByOthers(cap);
@@ -237,7 +237,9 @@ public final class CapIssuer {
             grantDue(cap, holders);
             int added = cap.issued() & ~before;
             Invariant.check(
-                    (added & CapRules.conflicts(ofOthers)) == 0, "a grant conflicts with no other client", inode);
+                    (added & CapCompatibilityRules.conflicts(ofOthers)) == 0,
+                    "a grant conflicts with no other client",
+                    inode);
             granted |= added;
         }
         purgeQueue.examine(inode);
@@ -285,7 +287,7 @@ public final class CapIssuer {
         return expired;
     }
 
-    private void grantDue(Cap cap, CapSummary holders) {
+    private void grantDue(Cap cap, InodeCapSummary holders) {
         int due = holders.due(cap);
         if (((cap.held() | due) & ANY_FILE_WRITE) == 0 && holders.hasRange(cap)) {
             ranges.clear(cap);
@@ -402,7 +404,7 @@ public final class CapIssuer {
      * Returns the cap bits that must be revoked from a client, because of other clients, waiting requests, a migration
      * or a quiesce.
      */
-    private int forbidden(Cap cap, CapSummary holders) {
+    private int forbidden(Cap cap, InodeCapSummary holders) {
         if (fs.subtrees().isMoving(cap.inode)) {
             return ~PIN;
         }
@@ -412,7 +414,7 @@ public final class CapIssuer {
                 ? FILE_BUFFER
                 : 0;
         bits |= holders.sharesInlineData ? DATA_ACCESS : 0;
-        bits |= CapRules.conflicts(holders.dueToOthers(cap));
+        bits |= CapCompatibilityRules.conflicts(holders.dueToOthers(cap));
         bits |= quiesceLocks.of(cap.inode).isEmpty() ? 0 : ANY_WRITE;
         return bits | holders.forbiddenByRequests(cap);
     }
@@ -421,10 +423,10 @@ public final class CapIssuer {
      * Returns the cap bits that cannot be granted to a client yet, for example because another client still holds
      * conflicting ones.
      */
-    private int unavailable(Cap cap, CapSummary holders) {
+    private int unavailable(Cap cap, InodeCapSummary holders) {
         Inode inode = cap.inode;
         int bits = cap.isWritable() ? 0 : ANY_WRITE;
-        bits |= CapRules.conflicts(holders.heldByOthers(cap));
+        bits |= CapCompatibilityRules.conflicts(holders.heldByOthers(cap));
         if (!frozen.isEmpty()
                 && (inode.links().size() > 1
                                 && Inode.nearest(inode, Inode::isSubvolume) == null
@@ -448,7 +450,14 @@ public final class CapIssuer {
         Inode inode = cap.inode;
         InodeAttributes a = inode.attributes();
         var state = new ClientCaps.CapState(
-                inode.ino, SnapRealms.of(inode), cap.id, cap.seq(), cap.replySeq(), cap.issued(), cap.wanted(), 0);
+                inode.ino,
+                SnapRealmNotifier.of(inode),
+                cap.id,
+                cap.seq(),
+                cap.replySeq(),
+                cap.issued(),
+                cap.wanted(),
+                0);
         var attributes = new ClientCaps.CapInodeAttributes(
                 a.owner(),
                 a.linkCount(),

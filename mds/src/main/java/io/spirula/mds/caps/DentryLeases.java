@@ -46,16 +46,16 @@ public final class DentryLeases {
     private final RankContext fs;
 
     /** The leased dentries, ordered by the time at which their leases expire. */
-    private final SequencedMap<Inode.Link, LeasedDentry> names = new LinkedHashMap<>();
+    private final SequencedMap<Inode.ParentDentry, LeasedDentry> names = new LinkedHashMap<>();
 
-    private final Set<Inode.Link> revoking = new LinkedHashSet<>();
+    private final Set<Inode.ParentDentry> revoking = new LinkedHashSet<>();
     private int lastSeq;
 
     public DentryLeases(RankContext fs) {
         this.fs = fs;
     }
 
-    public LeaseStat issue(MdsSession session, Inode.Link name) {
+    public LeaseStat issue(MdsSession session, Inode.ParentDentry name) {
         if (names.size() >= MAX_NAMES
                 || revoking.contains(name)
                 || session.account.leaseCount() >= fs.settings().limits().leasesPerKey()) {
@@ -76,7 +76,7 @@ public final class DentryLeases {
      *
      * @throws RetryException if a client has yet to release its lease
      */
-    public void revoke(MdsSession changer, Inode.Link name, Runnable retry) {
+    public void revoke(MdsSession changer, Inode.ParentDentry name, Runnable retry) {
         LeasedDentry leased = names.get(name);
         if (leased == null
                 || leased.seqs.keySet().stream().allMatch(s -> s == changer || s.state() == MdsSession.State.CLOSED)) {
@@ -92,7 +92,7 @@ public final class DentryLeases {
      */
     public boolean revokeAll(Set<Long> directories, Runnable retry) {
         LeasedDentry last = null;
-        for (Map.Entry<Inode.Link, LeasedDentry> name : names.entrySet()) {
+        for (Map.Entry<Inode.ParentDentry, LeasedDentry> name : names.entrySet()) {
             if (directories.contains(name.getKey().directory())) {
                 last = name.getValue();
                 startRevoking(name.getKey(), last);
@@ -108,14 +108,14 @@ public final class DentryLeases {
      * Revokes all clients' leases on a dentry without waiting for their release. For dentries that clients may have
      * cached wrongly, although the dentry itself is not being changed.
      */
-    public void invalidate(Inode.Link name) {
+    public void invalidate(Inode.ParentDentry name) {
         LeasedDentry leased = names.get(name);
         if (leased != null) {
             startRevoking(name, leased);
         }
     }
 
-    private void startRevoking(Inode.Link name, LeasedDentry leased) {
+    private void startRevoking(Inode.ParentDentry name, LeasedDentry leased) {
         if (revoking.add(name)) {
             leased.seqs.forEach((session, seq) ->
                     session.send(new ClientLease(ClientLease.REVOKE, name.directory(), seq, 0, name.name())));
@@ -123,7 +123,7 @@ public final class DentryLeases {
     }
 
     public void handle(MdsSession session, ClientLease message) {
-        var name = new Inode.Link(message.directory(), message.name());
+        var name = new Inode.ParentDentry(message.directory(), message.name());
         LeasedDentry leased = names.get(name);
         if (leased != null && message.action() != ClientLease.RENEW && leased.seqs.remove(session, message.seq())) {
             session.account.addLeases(-1);
@@ -139,13 +139,13 @@ public final class DentryLeases {
         List.copyOf(revoking).forEach(name -> endIfUnused(name, requireNonNull(names.get(name))));
     }
 
-    private void endIfUnused(Inode.Link name, LeasedDentry leased) {
+    private void endIfUnused(Inode.ParentDentry name, LeasedDentry leased) {
         if (leased.seqs.keySet().stream().allMatch(session -> session.state() == MdsSession.State.CLOSED)) {
             end(name);
         }
     }
 
-    private void end(Inode.Link name) {
+    private void end(Inode.ParentDentry name) {
         revoking.remove(name);
         LeasedDentry leased = requireNonNull(names.remove(name));
         leased.seqs.keySet().forEach(session -> session.account.addLeases(-1));

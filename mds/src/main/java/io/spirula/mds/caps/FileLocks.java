@@ -4,7 +4,7 @@ import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.Invariant;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,14 +40,14 @@ public final class FileLocks {
     private static final int MAX_ATTEMPTS = 4;
 
     /** A lock on a file. */
-    public record InodeLock(long ino, int rule, FileLock lock) {}
+    public record FileLockOnInode(long ino, int rule, FileLock lock) {}
 
     private record LockTableKey(long ino, int rule) {}
 
     private record Waiter(LockTableKey key, FileLock lock, IntConsumer answer) {}
 
     /** The last attempt to grant a blocked lock request, with the lock that conflicted with it. */
-    private record LockAttempt(Waiter waiter, int number, FileLock obstacle) {
+    private record BlockedLockAttempt(Waiter waiter, int number, FileLock obstacle) {
         boolean mayPassAfter(FileLock shared) {
             return waiter.lock.type() == FileLock.SHARED
                     && FileLockTable.sameOwner(obstacle, shared)
@@ -60,17 +60,17 @@ public final class FileLocks {
     private final Map<LockTableKey, Set<Waiter>> waitersByFile = new HashMap<>();
     private final Map<Long, ClientLockCount> usageByClient = new HashMap<>();
     private final long perKey;
-    private final LongFunction<CephxKeyUsage> accountOf;
+    private final LongFunction<CephxKeyResourceUsage> accountOf;
 
     /**
      * The number of file locks that a client holds, with the resource usage of its cephx key, against whose limit the
      * locks count.
      */
     private static final class ClientLockCount {
-        final CephxKeyUsage account;
+        final CephxKeyResourceUsage account;
         int locks;
 
-        ClientLockCount(CephxKeyUsage account) {
+        ClientLockCount(CephxKeyResourceUsage account) {
             this.account = account;
         }
     }
@@ -80,7 +80,7 @@ public final class FileLocks {
      *
      * @param accountOf returns the account of a client that has a session
      */
-    public FileLocks(long perKey, LongFunction<CephxKeyUsage> accountOf) {
+    public FileLocks(long perKey, LongFunction<CephxKeyResourceUsage> accountOf) {
         this.perKey = perKey;
         this.accountOf = accountOf;
     }
@@ -121,7 +121,7 @@ public final class FileLocks {
             wake(waiting);
         } else if (!blocks) {
             answer.accept(Errno.EAGAIN);
-        } else if (rule == RequestArgs.Lock.FCNTL && waitsFor(obstacle, lock, MAX_CHAIN)) {
+        } else if (rule == RequestArgs.FileLockArgs.FCNTL && waitsFor(obstacle, lock, MAX_CHAIN)) {
             answer.accept(EDEADLK);
         } else if (comparisons > MAX_COMPARISONS) {
             answer.accept(ENOLCK);
@@ -191,11 +191,11 @@ public final class FileLocks {
     }
 
     /** Removes and returns the locks on files that are being exported to another rank. */
-    public List<InodeLock> removeFiles(Set<Long> files) {
-        List<InodeLock> removed = new ArrayList<>();
+    public List<FileLockOnInode> removeFiles(Set<Long> files) {
+        List<FileLockOnInode> removed = new ArrayList<>();
         tables.forEach((key, table) -> {
             if (files.contains(key.ino)) {
-                table.all().forEach(lock -> removed.add(new InodeLock(key.ino, key.rule, lock)));
+                table.all().forEach(lock -> removed.add(new FileLockOnInode(key.ino, key.rule, lock)));
             }
         });
         removed.forEach(held -> count(held.lock.client(), -1));
@@ -226,15 +226,15 @@ public final class FileLocks {
      * may replace its owner's exclusive lock, so the requests that the exclusive lock blocked are then tried again.
      */
     private void wake(List<Waiter> waiting) {
-        Deque<LockAttempt> candidates = new ArrayDeque<>();
-        waiting.forEach(waiter -> candidates.add(new LockAttempt(waiter, 0, waiter.lock)));
-        List<LockAttempt> blocked = new ArrayList<>();
+        Deque<BlockedLockAttempt> candidates = new ArrayDeque<>();
+        waiting.forEach(waiter -> candidates.add(new BlockedLockAttempt(waiter, 0, waiter.lock)));
+        List<BlockedLockAttempt> blocked = new ArrayList<>();
         while (!candidates.isEmpty()) {
-            LockAttempt last = candidates.removeFirst();
+            BlockedLockAttempt last = candidates.removeFirst();
             Waiter waiter = last.waiter;
             FileLock obstacle = obstacle(waiter);
             if (obstacle != null && last.number < MAX_ATTEMPTS) {
-                blocked.add(new LockAttempt(waiter, last.number + 1, obstacle));
+                blocked.add(new BlockedLockAttempt(waiter, last.number + 1, obstacle));
                 continue;
             }
             forget(waiter);
@@ -268,7 +268,7 @@ public final class FileLocks {
     private boolean waitsFor(FileLock from, FileLock to, int depth) {
         FileLock next = waiters.stream()
                 .filter(waiter ->
-                        waiter.key.rule == RequestArgs.Lock.FCNTL && FileLockTable.sameOwner(waiter.lock, from))
+                        waiter.key.rule == RequestArgs.FileLockArgs.FCNTL && FileLockTable.sameOwner(waiter.lock, from))
                 .findFirst()
                 .map(this::obstacle)
                 .orElse(null);

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  * Sends the monitors a beacon at regular intervals, with the state that the daemon wants and its health metrics. Ceph:
  * Beacon.
  */
-final class BeaconSender implements Rank.Beacon {
-    private final MdsDaemon.Env env;
+final class BeaconSender implements Rank.BeaconControl {
+    private final MdsDaemon.MdsDependencies env;
     private final Reactor reactor;
     private final MonClient monitors;
     private final Supplier<List<MdsHealthMetric>> health;
@@ -28,7 +28,11 @@ final class BeaconSender implements Rank.Beacon {
     private long seq;
     private long acknowledgedAtNanos;
 
-    BeaconSender(MdsDaemon.Env env, Reactor reactor, MonClient monitors, Supplier<List<MdsHealthMetric>> health) {
+    BeaconSender(
+            MdsDaemon.MdsDependencies env,
+            Reactor reactor,
+            MonClient monitors,
+            Supplier<List<MdsHealthMetric>> health) {
         this.env = env;
         this.reactor = reactor;
         this.monitors = monitors;

@@ -5,13 +5,13 @@ import static io.spirula.common.config.GlobalConf.FSID;
 import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.AuthenticatedPeer;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.ServiceAuthServer;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
@@ -49,11 +49,11 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.rank.Rank;
 import io.spirula.mds.rank.RankCommands;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.MemoryLimits;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.store.MetadataPool;
+import io.spirula.mds.store.MetadataPoolIo;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,9 +68,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A metadata server, from its start as a standby to the loss of its rank. All its code runs in tasks of its reactor. If
- * it cannot continue, it closes everything and calls the handler in its {@link Env}.
+ * it cannot continue, it closes everything and calls the handler in its {@link MdsDependencies}.
  */
-public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataPool.FailureHandler {
+public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataPoolIo.FailureHandler {
     private static final Logger LOG = LoggerFactory.getLogger(MdsDaemon.class);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration LAST_BEACON_TIMEOUT = Duration.ofSeconds(2);
@@ -82,7 +82,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
      * @param metadata the metadata of the daemon and its host, for the monitors
      * @param failed is called once if the daemon cannot continue
      */
-    public record Env(
+    public record MdsDependencies(
             Config config,
             long heapBytes,
             Reactor reactor,
@@ -101,12 +101,12 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         }
     }
 
-    private final Env env;
+    private final MdsDependencies env;
     private final StoppableReactor reactor;
     private final Messenger messenger;
     private final MonClient monitors;
     private final ClusterLogClient log;
-    private final MonClientServices services;
+    private final RankMonRequestSender services;
     private final BeaconSender beacon;
     private final MgrReporter reports;
     private final PerfRegistry counters = new PerfRegistry();
@@ -117,12 +117,13 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private @Nullable Rank rank;
     private @Nullable Runnable afterLastBeacon;
 
-    public MdsDaemon(Env env) {
+    public MdsDaemon(MdsDependencies env) {
         this.env = env;
         reactor = new StoppableReactor(env.reactor());
         EntityName name = env.config().name();
         List<EntityType> tickets = List.of(EntityType.MON, EntityType.OSD, EntityType.MDS, EntityType.MGR);
-        var auth = new ClientAuth(env.auth(), name, env.keyring(), tickets, env.random(), reactor.clock());
+        var auth =
+                new CephxClientAuthenticator(env.auth(), name, env.keyring(), tickets, env.random(), reactor.clock());
         MessengerOptions options = MessengerOptions.client()
                 .withPolicy(EntityType.CLIENT, ConnectionPolicy.STATEFUL_SERVER)
                 .withFrameMax(new MemoryLimits(env.heapBytes()).requestBytesPerKey());
@@ -132,7 +133,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
                 MonClientSettings.of(env.config()), env.monitors(), reactor, env.random(), messenger, auth, this);
         log = new ClusterLogClient(
                 name, messenger::self, messenger::addrs, reactor, ClusterLogClient.BATCH_INTERVAL, monitors);
-        services = new MonClientServices(reactor, messenger, monitors, log);
+        services = new RankMonRequestSender(reactor, messenger, monitors, log);
         reports = new MgrReporter(env.config(), reactor, messenger, monitors, counters);
         beacon = new BeaconSender(env, reactor, monitors, () -> rank == null ? List.of() : rank.health());
         new AdminCommands(env.config(), counters).register(commands);
@@ -236,19 +237,19 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private void fromClient(Connection client, Message message) {
         AuthenticatedPeer peer = client.authenticated();
         if (peer != null && message instanceof Command command) {
-            Consumer<Outcome> reply =
+            Consumer<CommandHandlerResult> reply =
                     o -> client.send(new CommandReply(command.tid(), o.result(), o.text(), o.output()));
-            var caller = new CommandCall.Caller(peer.name(), client.peerId(), client.peerAddrs());
+            var caller = new CommandInvocation.Caller(peer.name(), client.peerId(), client.peerAddrs());
             if (!services.accessOf(client).allowsAll()) {
-                if (client.undeliveredBytes() > CephxKeyUsage.FREE_UNDELIVERED_BYTES) {
+                if (client.undeliveredBytes() > CephxKeyResourceUsage.FREE_UNDELIVERED_BYTES) {
                     client.close();
                 }
                 services.audit().denied(client, () -> "tell");
-                reply.accept(Outcome.refused(
+                reply.accept(CommandHandlerResult.refused(
                         Errno.EACCES, "permission denied; the client needs the mds capability 'allow *'"));
                 return;
             }
-            CommandCall call = CommandCall.parse(command.command(), command.input(), caller, reply);
+            CommandInvocation call = CommandInvocation.parse(command.command(), command.input(), caller, reply);
             if (call != null) {
                 commands.run(call, reply);
             }
@@ -291,7 +292,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
 
     private Rank newRank(int number) {
         var pools = new ObjecterRadosIo(reactor, services.objecter, counters, this::refused);
-        var pool = new MetadataPool(pools, map.metadataPool(), number, this);
+        var pool = new MetadataPoolIo(pools, map.metadataPool(), number, this);
         return new Rank(RankContext.of(env.settings(), reactor, services, pool), beacon, env.hooks(), counters);
     }
 

@@ -4,16 +4,16 @@ import static io.spirula.common.config.GlobalConf.PUBLIC_ADDR;
 import static io.spirula.common.config.MdsConf.MDS_DATA;
 
 import io.spirula.common.admin.AdminSocketService;
-import io.spirula.common.admin.CephRelease;
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.SystemNameService;
 import io.spirula.common.daemon.BindAddressPicker;
-import io.spirula.common.daemon.DaemonOptions;
-import io.spirula.common.daemon.DaemonProgram;
+import io.spirula.common.daemon.DaemonCommandLine;
+import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.daemon.StartupConfigFetcher;
@@ -50,10 +50,10 @@ public final class MdsMain {
     private MdsMain() {}
 
     /** Runs the program and returns the exit code. */
-    public static int run(List<String> args, DaemonLog log) {
-        DaemonProgram program = new DaemonProgram("ceph-mds", Set.of(MdsException.class));
+    public static int run(List<String> args, DaemonLogControl log) {
+        DaemonMainRunner program = new DaemonMainRunner("ceph-mds", Set.of(MdsException.class));
         return program.run(() -> {
-            DaemonOptions options = DaemonOptions.parse(args, EntityType.MDS, Set.of(), System.getenv());
+            DaemonCommandLine options = DaemonCommandLine.parse(args, EntityType.MDS, Set.of(), System.getenv());
             String name = options.config().name().id();
             if (name.isEmpty() || Character.isDigit(name.charAt(0))) {
                 throw new ConfigException(
@@ -75,14 +75,16 @@ public final class MdsMain {
     }
 
     private static @Nullable Config withNetworkOptions(
-            DaemonProgram program, Config local, Keyring keyring, List<MonInfo> monitors) throws InterruptedException {
+            DaemonMainRunner program, Config local, Keyring keyring, List<MonInfo> monitors)
+            throws InterruptedException {
         try (NettyReactor reactor = NettyReactor.start("mds-start", program::die)) {
             return new StartupConfigFetcher(program, reactor, keyring, monitors)
                     .addTo(local, new EntityId(EntityType.MDS, -1));
         }
     }
 
-    private static void live(DaemonProgram program, DaemonOptions options, DaemonLog log) throws InterruptedException {
+    private static void live(DaemonMainRunner program, DaemonCommandLine options, DaemonLogControl log)
+            throws InterruptedException {
         Keyring keyring = options.keyring(options.config().get(MDS_DATA) + "/keyring");
         List<MonInfo> monitors = InitialMonitors.find(options.config(), new SystemNameService(LOOKUP_TIMEOUT));
         Config central = withNetworkOptions(program, options.config(), keyring, monitors);
@@ -96,11 +98,11 @@ public final class MdsMain {
         NettyReactor reactor = NettyReactor.start("mds", program::die);
         try (MetricsEndpoint metrics = new MetricsEndpoint(config, address.host())) {
             SortedMap<String, String> metadata = HostMetadata.collect();
-            metadata.putAll(CephRelease.METADATA);
+            metadata.putAll(ReportedCephVersion.METADATA);
             if (!metrics.address().isEmpty()) {
                 metadata.put(PrometheusTextWriter.ENDPOINT_ADDRESS, metrics.address());
             }
-            var env = new MdsDaemon.Env(
+            var env = new MdsDaemon.MdsDependencies(
                     config,
                     Runtime.getRuntime().maxMemory(),
                     reactor,
@@ -117,7 +119,7 @@ public final class MdsMain {
                             .toList(),
                     metadata,
                     program::failed);
-            MdsDaemon daemon = DaemonProgram.on(reactor, () -> {
+            MdsDaemon daemon = DaemonMainRunner.on(reactor, () -> {
                 MdsDaemon started = new MdsDaemon(env);
                 started.start();
                 return started;
@@ -126,7 +128,7 @@ public final class MdsMain {
                     reactor,
                     daemon.counters(),
                     Labels.of("ceph_daemon", config.name().toString())));
-            AdminSocketService adminSocket = DaemonProgram.on(
+            AdminSocketService adminSocket = DaemonMainRunner.on(
                     reactor, () -> AdminSocketService.open(config, daemon.commandTable(), reactor, log));
             program.awaitStop();
             adminSocket.close();

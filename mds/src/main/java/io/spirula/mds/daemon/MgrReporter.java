@@ -1,7 +1,7 @@
 package io.spirula.mds.daemon;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.config.ConfigReport;
+import io.spirula.common.config.MgrConfigReportEncoder;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Reactor;
@@ -44,14 +44,14 @@ final class MgrReporter {
     private final Messenger messenger;
     private final MonClient monitors;
     private final PerfRegistry counters;
-    private final ConfigReport config;
+    private final MgrConfigReportEncoder config;
     private final Set<String> declared = new TreeSet<>();
     private EntityAddrs manager = EntityAddrs.NONE;
     private @Nullable Connection connection;
 
     MgrReporter(Config config, Reactor reactor, Messenger messenger, MonClient monitors, PerfRegistry counters) {
         name = config.name().id();
-        this.config = new ConfigReport(config);
+        this.config = new MgrConfigReportEncoder(config);
         this.reactor = reactor;
         this.messenger = messenger;
         this.monitors = monitors;

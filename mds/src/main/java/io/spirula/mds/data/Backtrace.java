@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param links the file's dentry, and then those of its ancestors upwards
  * @param version is higher in a backtrace that was written later
  */
-record Backtrace(long ino, List<Inode.Link> links, long version, long pool) {
+record Backtrace(long ino, List<Inode.ParentDentry> links, long version, long pool) {
     static final String ATTRIBUTE = "parent";
     static final String LAYOUT_ATTRIBUTE = "layout";
     private static final int MAX_LINKS = 1024;
 
     static Backtrace of(Inode inode, long version) {
-        List<Inode.Link> links = new ArrayList<>();
+        List<Inode.ParentDentry> links = new ArrayList<>();
         for (Inode at = inode; at != null && !at.links().isEmpty() && links.size() < MAX_LINKS; at = at.parent()) {
             links.add(at.links().getFirst());
         }
@@ -37,18 +37,19 @@ record Backtrace(long ino, List<Inode.Link> links, long version, long pool) {
         return new Encoder().struct(5, 4, this::encode).toBytes();
     }
 
-    private void encodeLink(Inode.Link link, Encoder whole) {
+    private void encodeLink(Inode.ParentDentry link, Encoder whole) {
         whole.struct(2, 2, out -> out.u64(link.directory()).bytes(link.name()).u64(version));
     }
 
     /** Decodes a {@code parent} xattr. Returns null if it is not a valid backtrace of this inode. */
     static @Nullable Backtrace decode(long ino, Bytes attribute) {
-        record Pointer(Inode.Link link, long version) {}
+        record Pointer(Inode.ParentDentry link, long version) {}
         try {
             return new Decoder(attribute).struct(5, (in, v) -> {
                 long own = in.u64();
                 List<Pointer> all = in.list(
-                        26, d -> d.struct(2, (p, w) -> new Pointer(new Inode.Link(p.u64(), p.name()), p.u64())));
+                        26,
+                        d -> d.struct(2, (p, w) -> new Pointer(new Inode.ParentDentry(p.u64(), p.name()), p.u64())));
                 if (own != ino || all.isEmpty() || !all.stream().allMatch(p -> isName(p.link.name()))) {
                     throw new MalformedInput("not a backtrace of this inode");
                 }

@@ -8,9 +8,9 @@ import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAllocator;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.AsyncForEach;
-import io.spirula.mds.store.ObjectOps;
 import io.spirula.mds.store.RadosIo;
 import io.spirula.mds.store.RadosIo.ObjectLocation;
+import io.spirula.mds.store.RadosOpFactory;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,9 +66,9 @@ public final class DataScan {
      * The key under which the scan collects objects: an inode number, with the default layout of the pool and namespace
      * in which they lie.
      */
-    private record InodeInPool(long ino, FileLayout where) {}
+    private record ScannedInodeKey(long ino, FileLayout where) {}
 
-    private record BacktraceDentry(Inode.Link link, long version) {}
+    private record BacktraceDentry(Inode.ParentDentry link, long version) {}
 
     private final RankContext fs;
     private final RadosIo pools;
@@ -87,7 +87,7 @@ public final class DataScan {
     }
 
     /** Returns the name of a file or directory in the newest backtrace that has it, or null. */
-    public Inode.@Nullable Link nameOf(long ino) {
+    public Inode.@Nullable ParentDentry nameOf(long ino) {
         BacktraceDentry name = names.get(ino);
         return name == null ? null : name.link;
     }
@@ -111,7 +111,7 @@ public final class DataScan {
             readBacktrace(object, ino, backtrace -> {
                 if (backtrace != null) {
                     highest = backtrace.links().stream()
-                            .mapToLong(Inode.Link::directory)
+                            .mapToLong(Inode.ParentDentry::directory)
                             .filter(InodeAllocator::isPossible)
                             .map(InodeAllocator::inFirstRange)
                             .reduce(highest, Math::max);
@@ -124,7 +124,7 @@ public final class DataScan {
 
     /** Scans the data pools for the files whose inode numbers pass a test. {@code then} gets 0 or an errno. */
     public void findFiles(LongPredicate wanted, IntConsumer then) {
-        Map<InodeInPool, ScannedFile> groups = new LinkedHashMap<>();
+        Map<ScannedInodeKey, ScannedFile> groups = new LinkedHashMap<>();
         ObjectVisitor visitor = (object, ino, number, done) -> {
             if (!wanted.test(ino)) {
                 fs.reactor().execute(done);
@@ -132,10 +132,10 @@ public final class DataScan {
             }
             FileLayout where = FileLayout.defaultIn(object.pool()).withNamespace(object.namespace());
             // A listing also has the objects that exist only in snapshots.
-            pools.read(object, ObjectOps.STAT, answer -> {
+            pools.read(object, RadosOpFactory.STAT, answer -> {
                 if (succeeded(answer)) {
                     ScannedFile file =
-                            groups.computeIfAbsent(new InodeInPool(ino, where), group -> new ScannedFile(where));
+                            groups.computeIfAbsent(new ScannedInodeKey(ino, where), group -> new ScannedFile(where));
                     file.lastObject = Math.max(file.lastObject, number);
                     Instant time = new Decoder(answer.output()).skip(8).time();
                     file.mtime = time.isAfter(file.mtime) ? time : file.mtime;
@@ -143,7 +143,7 @@ public final class DataScan {
                 done.run();
             });
         };
-        BiConsumer<Map.Entry<InodeInPool, ScannedFile>, Runnable> examine =
+        BiConsumer<Map.Entry<ScannedInodeKey, ScannedFile>, Runnable> examine =
                 (group, done) -> examine(group.getKey().ino, group.getValue(), wanted, done);
         Runnable end = () -> then.accept(errno);
         visitAll(
@@ -184,7 +184,7 @@ public final class DataScan {
      */
     private void examine(long ino, ScannedFile file, LongPredicate wanted, Runnable then) {
         ObjectLocation first = FileObjectOps.locate(ino, file.layout, 0);
-        pools.read(first, ObjectOps.xattr(Backtrace.LAYOUT_ATTRIBUTE), answer -> {
+        pools.read(first, RadosOpFactory.xattr(Backtrace.LAYOUT_ATTRIBUTE), answer -> {
             if (succeeded(answer)) {
                 takeLayout(file, answer);
             }
@@ -220,7 +220,7 @@ public final class DataScan {
 
     private void takeNames(Backtrace backtrace, LongPredicate wanted) {
         long ino = backtrace.ino();
-        for (Inode.Link link : backtrace.links()) {
+        for (Inode.ParentDentry link : backtrace.links()) {
             if (wanted.test(ino)) {
                 names.merge(
                         ino, new BacktraceDentry(link, backtrace.version()), (a, b) -> b.version > a.version ? b : a);
@@ -233,8 +233,8 @@ public final class DataScan {
     private void measure(long ino, ScannedFile file, Runnable then) {
         long most = fs.map().maxFileSize();
         long first = file.lastObject - file.lastObject % file.layout.stripeCount();
-        BiConsumer<Long, Runnable> stat =
-                (object, done) -> pools.read(FileObjectOps.locate(ino, file.layout, object), ObjectOps.STAT, answer -> {
+        BiConsumer<Long, Runnable> stat = (object, done) ->
+                pools.read(FileObjectOps.locate(ino, file.layout, object), RadosOpFactory.STAT, answer -> {
                     if (succeeded(answer)) {
                         long end = file.layout.fileEnd(object, new Decoder(answer.output()).u64());
                         // An empty object may be what a hole has left of the end of the file.
@@ -247,7 +247,7 @@ public final class DataScan {
     }
 
     private void readBacktrace(ObjectLocation object, long ino, Consumer<@Nullable Backtrace> then) {
-        var op = ObjectOps.xattr(Backtrace.ATTRIBUTE);
+        var op = RadosOpFactory.xattr(Backtrace.ATTRIBUTE);
         pools.read(
                 object, op, answer -> then.accept(succeeded(answer) ? Backtrace.decode(ino, answer.output()) : null));
     }

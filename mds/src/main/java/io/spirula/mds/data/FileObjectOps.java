@@ -4,15 +4,15 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.cephfs.FileLayout;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.Invariant;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.SnapshotTable;
 import io.spirula.mds.store.AsyncForEach;
-import io.spirula.mds.store.ObjectOps;
 import io.spirula.mds.store.RadosIo;
+import io.spirula.mds.store.RadosOpFactory;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -31,7 +31,7 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
     private static final int MAX_OBJECTS_IN_FLIGHT = 8;
 
     /** The file size and mtime that a probe of the file's RADOS objects has found. */
-    static final class SizeProbe {
+    static final class ProbedSizeAndMtime {
         long bytes;
         Instant mtime = Instant.EPOCH;
     }
@@ -46,7 +46,7 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
     void remove(Inode inode, long count, Runnable then) {
         SnapContext kept = inode.isInSnapshots() ? snapshots.context() : new SnapContext(snapshots.seq(), List.of());
         BiConsumer<Long, Runnable> delete = (object, done) -> pools.write(
-                locate(inode, object), List.of(ObjectOps.DELETE), kept, answer -> finish(inode, answer, done));
+                locate(inode, object), List.of(RadosOpFactory.DELETE), kept, answer -> finish(inode, answer, done));
         each(0, count, delete, then);
     }
 
@@ -58,19 +58,20 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
         Invariant.check(inode.truncateFrom() > 0, "only a pending truncation cuts objects", inode);
 
         FileLayout layout = inode.attributes().layout();
-        FileSize size = inode.attributes().size();
+        FileSizeAndTruncation size = inode.attributes().size();
         BiConsumer<Long, Runnable> trim = (object, done) -> {
             long keep = layout.objectBytes(object, size.truncateSize());
-            ObjectOp op = keep == 0 && object > 0 ? ObjectOps.DELETE : ObjectOps.truncate(keep, size.truncateSeq());
+            ObjectOp op =
+                    keep == 0 && object > 0 ? RadosOpFactory.DELETE : RadosOpFactory.truncate(keep, size.truncateSeq());
             write(inode, object, List.of(op), done);
         };
         each(layout.firstObjectAt(size.truncateSize()), layout.objectCount(inode.truncateFrom()), trim, then);
     }
 
-    void probe(Inode inode, SizeProbe probe, Runnable then) {
+    void probe(Inode inode, ProbedSizeAndMtime probe, Runnable then) {
         FileLayout layout = inode.attributes().layout();
         BiConsumer<Long, Runnable> stat =
-                (object, done) -> pools.read(locate(inode, object), ObjectOps.STAT, answer -> {
+                (object, done) -> pools.read(locate(inode, object), RadosOpFactory.STAT, answer -> {
                     if (answer.result() >= 0) {
                         Decoder in = new Decoder(answer.output());
                         long end = layout.fileEnd(object, in.u64());
@@ -89,22 +90,22 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
      */
     void writeInlineData(Inode inode, Runnable then) {
         Bytes data = inode.attributes().inline().data();
-        FileSize size = inode.attributes().size();
+        FileSizeAndTruncation size = inode.attributes().size();
         long kept = size.truncateSize() < 0
                 ? size.truncateSize()
                 : inode.attributes().layout().objectBytes(0, size.truncateSize());
         if (data.isEmpty()) {
             then.run();
         } else {
-            write(inode, 0, List.of(ObjectOps.writeAfterTruncation(data, kept, size.truncateSeq())), then);
+            write(inode, 0, List.of(RadosOpFactory.writeAfterTruncation(data, kept, size.truncateSeq())), then);
         }
     }
 
     /** Writes a file's backtrace and layout as xattrs of its first object. */
     void writeBacktrace(Inode inode, long version, Runnable then) {
-        ObjectOp path = ObjectOps.setXattr(
+        ObjectOp path = RadosOpFactory.setXattr(
                 Backtrace.ATTRIBUTE, Backtrace.of(inode, version).encode());
-        ObjectOp layout = ObjectOps.setXattr(
+        ObjectOp layout = RadosOpFactory.setXattr(
                 Backtrace.LAYOUT_ATTRIBUTE,
                 FileLayout.CODEC.toBytes(inode.attributes().layout()));
         write(inode, 0, List.of(path, layout), then);
@@ -112,7 +113,7 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
 
     /** Checks whether the backtrace on a file's first object matches the file's current path. */
     void checkBacktrace(Inode inode, Consumer<Boolean> then) {
-        pools.read(locate(inode, 0), ObjectOps.xattr(Backtrace.ATTRIBUTE), answer -> {
+        pools.read(locate(inode, 0), RadosOpFactory.xattr(Backtrace.ATTRIBUTE), answer -> {
             Backtrace stored = Backtrace.decode(inode.ino, answer.output());
             then.accept(stored != null
                     && stored.links().equals(Backtrace.of(inode, 0).links()));

@@ -2,7 +2,7 @@ package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.op.CopyGetChunk;
 import io.spirula.mds.state.Inode;
@@ -126,7 +126,7 @@ public final class FileSizeRepair {
     }
 
     private ObservedFileState evidence(Inode file, long number, CopyGetChunk object) {
-        FileSize size = file.attributes().size();
+        FileSizeAndTruncation size = file.attributes().size();
         boolean awaitsTruncation =
                 size.truncateSize() >= 0 && object.truncateSequence() < Integer.toUnsignedLong(size.truncateSeq());
         long most = file.attributes()
@@ -158,7 +158,7 @@ public final class FileSizeRepair {
         fs.namespace().update(file, null, now -> {
             now.setSize(
                     found.showsTruncation()
-                            ? new FileSize(found.endBytes, found.endBytes, (int) found.truncateSeq)
+                            ? new FileSizeAndTruncation(found.endBytes, found.endBytes, (int) found.truncateSeq)
                             : now.size().withBytes(Math.max(now.size().bytes(), found.endBytes)));
             now.setInline(InlineData.NONE);
             now.modified(found.mtime);

@@ -2,8 +2,8 @@ package io.spirula.mds.data;
 
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.FsNamespace;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.NamespaceMutator;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
@@ -271,7 +271,7 @@ public final class PurgeQueue {
     }
 
     private void work(Inode inode, Runnable done) {
-        FsNamespace namespace = fs.namespace();
+        NamespaceMutator namespace = fs.namespace();
         if (inode.isUnreachable()) {
             Runnable purge = ifSucceeded(inode, done, () -> namespace.purge(inode));
             if (inode.attributes().isFile()) {
@@ -287,7 +287,7 @@ public final class PurgeQueue {
         } else if (inode.needsRecovery()) {
             List<Inode.ClientWriteRange> abandoned =
                     inode.ranges().stream().filter(inode::isAbandoned).toList();
-            var probe = new FileObjectOps.SizeProbe();
+            var probe = new FileObjectOps.ProbedSizeAndMtime();
             objects.probe(inode, probe, ifSucceeded(inode, done, () -> recover(inode, probe, abandoned)));
         } else if (inode.attributes().inline().isLeaving()) {
             objects.writeInlineData(
@@ -301,7 +301,7 @@ public final class PurgeQueue {
         }
     }
 
-    private void recover(Inode inode, FileObjectOps.SizeProbe probe, List<Inode.ClientWriteRange> abandoned) {
+    private void recover(Inode inode, FileObjectOps.ProbedSizeAndMtime probe, List<Inode.ClientWriteRange> abandoned) {
         fs.namespace().update(inode, null, now -> {
             if (probe.bytes > now.size().bytes()) {
                 now.setSize(now.size().withBytes(probe.bytes));
@@ -319,7 +319,7 @@ public final class PurgeQueue {
     }
 
     private void writeBacktrace(Inode inode, Runnable done) {
-        List<Inode.Link> written = inode.links();
+        List<Inode.ParentDentry> written = inode.links();
         // Only the time orders the backtraces that different ranks write in one epoch.
         long version = (long) fs.map().epoch() << 32 | fs.now().getEpochSecond();
         objects.writeBacktrace(inode, version, ifSucceeded(inode, done, () -> {

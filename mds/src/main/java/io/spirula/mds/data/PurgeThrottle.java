@@ -1,7 +1,7 @@
 package io.spirula.mds.data;
 
 import io.spirula.common.message.cephfs.FileLayout;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.Inode;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,21 +21,21 @@ final class PurgeThrottle {
     private static final int SHORT_OBJECTS = 2;
     private static final int LANE_WIDTH = 4;
 
-    private record LaneKey(@Nullable CephxKeyUsage payer, boolean isPurge, int order) {}
+    private record PerKeyPurgeQueueId(@Nullable CephxKeyResourceUsage payer, boolean isPurge, int order) {}
 
-    private static final class Lane {
-        final LaneKey name;
+    private static final class PerKeyPurgeQueue {
+        final PerKeyPurgeQueueId name;
         final Set<Long> admitted = new HashSet<>();
         final Deque<Long> parked = new ArrayDeque<>();
 
-        Lane(LaneKey name) {
+        PerKeyPurgeQueue(PerKeyPurgeQueueId name) {
             this.name = name;
         }
     }
 
-    private final Map<Long, CephxKeyUsage> payers = new HashMap<>();
-    private final Map<LaneKey, Lane> lanes = new HashMap<>();
-    private final Map<Long, Lane> laneOf = new HashMap<>();
+    private final Map<Long, CephxKeyResourceUsage> payers = new HashMap<>();
+    private final Map<PerKeyPurgeQueueId, PerKeyPurgeQueue> lanes = new HashMap<>();
+    private final Map<Long, PerKeyPurgeQueue> laneOf = new HashMap<>();
     private int parkedCount;
 
     void charge(Inode inode) {
@@ -45,7 +45,7 @@ final class PurgeThrottle {
     }
 
     void refund(long ino) {
-        CephxKeyUsage payer = payers.remove(ino);
+        CephxKeyResourceUsage payer = payers.remove(ino);
         if (payer != null) {
             payer.charge(-ITEM_BYTES);
         }
@@ -56,14 +56,15 @@ final class PurgeThrottle {
      * of the same cephx key; {@link #leave} returns its inode number when its turn has come.
      */
     boolean admit(Inode inode) {
-        Lane lane = laneOf.get(inode.ino);
+        PerKeyPurgeQueue lane = laneOf.get(inode.ino);
         if (lane == null) {
             long objects = objectsToVisit(inode);
             if (objects <= SHORT_OBJECTS) {
                 return true;
             }
             int order = objects <= 256 ? 0 : 1;
-            lane = lanes.computeIfAbsent(new LaneKey(payers.get(inode.ino), inode.isUnreachable(), order), Lane::new);
+            lane = lanes.computeIfAbsent(
+                    new PerKeyPurgeQueueId(payers.get(inode.ino), inode.isUnreachable(), order), PerKeyPurgeQueue::new);
             laneOf.put(inode.ino, lane);
             if (lane.admitted.size() < (order == 0 ? LANE_WIDTH : LANE_WIDTH / 2)) {
                 lane.admitted.add(inode.ino);
@@ -91,7 +92,7 @@ final class PurgeThrottle {
      * operation may start in its place, or 0.
      */
     long leave(long ino) {
-        Lane lane = laneOf.get(ino);
+        PerKeyPurgeQueue lane = laneOf.get(ino);
         if (lane == null || !lane.admitted.remove(ino)) {
             return 0;
         }

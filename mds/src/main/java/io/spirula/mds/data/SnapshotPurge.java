@@ -1,7 +1,7 @@
 package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mds.state.FsNamespace;
+import io.spirula.mds.state.NamespaceMutator;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.OmapTable;
@@ -36,7 +36,7 @@ public final class SnapshotPurge {
     private void releaseInodes(Runnable then) {
         fs.tables()
                 .visitKeys(
-                        FsNamespace.RETAINED,
+                        NamespaceMutator.RETAINED,
                         (keys, next) -> AsyncForEach.run(MAX_INODES_IN_FLIGHT, keys.iterator(), this::release, next),
                         then);
     }

@@ -8,14 +8,14 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.mds.caps.CacheCoherence;
-import io.spirula.mds.caps.CapMigration;
+import io.spirula.mds.caps.CapMigrationNotifier;
+import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.request.RequestServer;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.MessageSizes;
+import io.spirula.mds.state.MessageMemoryEstimator;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.AsyncForEach;
 import java.util.ArrayList;
@@ -39,17 +39,17 @@ final class ClientStateRecovery {
     private record ReplayedRequest(MdsSession session, ClientRequest request) {}
 
     private final RankContext fs;
-    private final CacheCoherence coherence;
+    private final CoherenceServices coherence;
     private final RequestServer server;
     private final SessionMap sessions;
-    private final Map<CephxKeyUsage, Long> reportedBytes = new LinkedHashMap<>();
+    private final Map<CephxKeyResourceUsage, Long> reportedBytes = new LinkedHashMap<>();
     private final Map<Long, List<CapToRestore>> claims = new LinkedHashMap<>();
     private final List<ReplayedRequest> replays = new ArrayList<>();
 
     /** The inodes whose reconnected caps have yet to be re-evaluated when the rank becomes active. */
     private final Set<Long> claimed = new LinkedHashSet<>();
 
-    ClientStateRecovery(RankContext fs, CacheCoherence coherence, RequestServer server, SessionMap sessions) {
+    ClientStateRecovery(RankContext fs, CoherenceServices coherence, RequestServer server, SessionMap sessions) {
         this.sessions = sessions;
         this.fs = fs;
         this.coherence = coherence;
@@ -61,7 +61,7 @@ final class ClientStateRecovery {
      * evicted for exceeding its share.
      */
     private boolean admit(MdsSession session, Message report) {
-        long bytes = MessageSizes.of(report);
+        long bytes = MessageMemoryEstimator.of(report);
         session.account.charge(bytes);
         reportedBytes.merge(session.account, bytes, Long::sum);
         sessions.evictIfOverdrawn(session);
@@ -133,12 +133,13 @@ final class ClientStateRecovery {
             if (!session.isOpen() || inode.isPurged() || session.caps().containsKey(inode.ino)) {
                 continue;
             }
-            if (ClientMessageAccess.mayRestore(session, inode, fs.cache())) {
+            if (AcceptedClientMessage.mayRestore(session, inode, fs.cache())) {
                 install(session, inode, claim.held);
                 sessions.evictIfOverdrawn(session);
             } else if (isLastTry) {
                 session.denied(() -> "reconnect of inode " + inode);
-                CapMigration.end(session, inode.ino, claim.held.capId()); // The client must not trust its cache.
+                CapMigrationNotifier.end(
+                        session, inode.ino, claim.held.capId()); // The client must not trust its cache.
             } else {
                 claims.computeIfAbsent(inode.ino, ino -> new ArrayList<>(1)).add(claim);
             }
@@ -149,8 +150,8 @@ final class ClientStateRecovery {
         Cap cap = coherence.caps().add(session, inode, held.capId(), held.issued() | CapBits.PIN);
         cap.setWanted(held.wanted());
         cap.makeAuthoritative();
-        held.fcntl().forEach(lock -> relock(session, inode, RequestArgs.Lock.FCNTL, lock));
-        held.flock().forEach(lock -> relock(session, inode, RequestArgs.Lock.FLOCK, lock));
+        held.fcntl().forEach(lock -> relock(session, inode, RequestArgs.FileLockArgs.FCNTL, lock));
+        held.flock().forEach(lock -> relock(session, inode, RequestArgs.FileLockArgs.FLOCK, lock));
         if (!held.path().path().isEmpty()) { // The previous daemon's lease on the name is unknown here.
             session.send(new ClientLease(
                     ClientLease.REVOKE, held.path().ino(), 0, 0, held.path().path()));
@@ -182,7 +183,8 @@ final class ClientStateRecovery {
             fs.journal()
                     .sync(() -> unused.stream()
                             .filter(claim -> !claim.session.caps().containsKey(claim.held.ino()))
-                            .forEach(claim -> CapMigration.end(claim.session, claim.held.ino(), claim.held.capId())));
+                            .forEach(claim ->
+                                    CapMigrationNotifier.end(claim.session, claim.held.ino(), claim.held.capId())));
         }
         claims.clear();
         replays.clear();

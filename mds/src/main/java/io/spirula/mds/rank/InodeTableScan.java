@@ -87,7 +87,7 @@ final class InodeTableScan {
     }
 
     private void claim(Inode inode) {
-        for (Inode.Link link : inode.links()) {
+        for (Inode.ParentDentry link : inode.links()) {
             if (damaged.contains(link.directory()) || isMissing(link.directory())) {
                 claims.computeIfAbsent(link.directory(), ino -> new TreeMap<>())
                         .put(Directory.keyOf(link.name()), inode);

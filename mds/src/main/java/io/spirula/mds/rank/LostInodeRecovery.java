@@ -2,10 +2,10 @@ package io.spirula.mds.rank;
 
 import static java.util.Objects.requireNonNull;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.ModeAndOwner;
@@ -50,7 +50,7 @@ final class LostInodeRecovery {
     private final DataScan data;
 
     /** The dentries that still refer to lost inodes, by inode number. */
-    private final Map<Long, Inode.Link> names = new TreeMap<>();
+    private final Map<Long, Inode.ParentDentry> names = new TreeMap<>();
 
     /** The surviving entries of the directories whose own inodes are lost, by directory inode number. */
     private final Map<Long, Directory> orphanedEntries = new TreeMap<>();
@@ -109,7 +109,7 @@ final class LostInodeRecovery {
 
     /** Returns whether a dentry is the name under which a lost inode is going to be restored. */
     boolean awaits(long ino, Inode directory, Bytes key) {
-        return new Inode.Link(directory.ino, Directory.nameOf(key)).equals(names.get(ino));
+        return new Inode.ParentDentry(directory.ino, Directory.nameOf(key)).equals(names.get(ino));
     }
 
     private Map<Bytes, Inode> claimsIn(long directory) {
@@ -119,7 +119,7 @@ final class LostInodeRecovery {
     private void takeNames(long directory, Directory entries) {
         entries.entries().forEach((key, entry) -> {
             if (tableScan.isMissing(entry.ino())) {
-                names.putIfAbsent(entry.ino(), new Inode.Link(directory, Directory.nameOf(key)));
+                names.putIfAbsent(entry.ino(), new Inode.ParentDentry(directory, Directory.nameOf(key)));
             }
         });
     }
@@ -156,7 +156,7 @@ final class LostInodeRecovery {
         }
     }
 
-    private Inode.@Nullable Link nameOf(long ino) {
+    private Inode.@Nullable ParentDentry nameOf(long ino) {
         return homeless.contains(ino) ? null : names.containsKey(ino) ? names.get(ino) : data.nameOf(ino);
     }
 
@@ -175,7 +175,7 @@ final class LostInodeRecovery {
             if (!pending.contains(ino) && dropped++ < MAX_LOGGED) {
                 fs.log()
                         .warn("scrub has removed the name "
-                                + CommandCall.shown(name.name().utf8()) + " from the directory 0x"
+                                + CommandInvocation.shown(name.name().utf8()) + " from the directory 0x"
                                 + Long.toHexString(name.directory()) + ", because nothing is left of its inode");
             }
         });
@@ -188,7 +188,7 @@ final class LostInodeRecovery {
 
     private void addWithAncestors(long lost) {
         for (long ino = lost; tableScan.isMissing(ino) && pending.add(ino); ) {
-            Inode.Link name = nameOf(ino);
+            Inode.ParentDentry name = nameOf(ino);
             if (name == null) {
                 return;
             }
@@ -202,7 +202,7 @@ final class LostInodeRecovery {
         int before = pending.size();
         List<Long> ready = pending.stream()
                 .filter(ino -> {
-                    Inode.Link name = nameOf(ino);
+                    Inode.ParentDentry name = nameOf(ino);
                     return name == null || !pending.contains(name.directory());
                 })
                 .toList();
@@ -236,7 +236,7 @@ final class LostInodeRecovery {
             fs.journal().whenAdvanced(() -> restore(ino, done));
             return;
         }
-        Inode.Link link = nameOf(ino);
+        Inode.ParentDentry link = nameOf(ino);
         Bytes name = link == null ? Bytes.of(Long.toHexString(ino)) : link.name();
         Consumer<@Nullable Inode> into = parent -> {
             if (parent != null && isReady(parent, name, ino)) {
@@ -308,7 +308,7 @@ final class LostInodeRecovery {
         // The OSDs cut off a write whose sequence number is below that of the object's last truncation. That number is
         // lost, so this one is made of the time.
         int truncateSeq = Math.clamp(fs.now().getEpochSecond() - (1L << 30), 1 << 20, Integer.MAX_VALUE);
-        attributes.setSize(new FileSize(file.bytes(), file.bytes(), truncateSeq));
+        attributes.setSize(new FileSizeAndTruncation(file.bytes(), file.bytes(), truncateSeq));
         return attributes;
     }
 

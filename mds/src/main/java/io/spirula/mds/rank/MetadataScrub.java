@@ -2,7 +2,7 @@ package io.spirula.mds.rank;
 
 import static java.util.Objects.requireNonNull;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FilePath;
@@ -12,8 +12,8 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.state.DamageTable;
 import io.spirula.mds.state.Directory;
-import io.spirula.mds.state.FsNamespace;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.NamespaceMutator;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.AsyncForEach;
 import java.util.ArrayDeque;
@@ -208,7 +208,7 @@ final class MetadataScrub {
 
     private void check(Inode parent, Bytes name, @Nullable Inode child, Runnable then) {
         checked++;
-        if (child == null || !child.links().contains(new Inode.Link(parent.ino, name))) {
+        if (child == null || !child.links().contains(new Inode.ParentDentry(parent.ino, name))) {
             markDamaged(parent, "has no inode for " + name);
         } else if (!child.attributes().isDirectory()) {
             fs.damage().clear(child.ino);
@@ -244,7 +244,7 @@ final class MetadataScrub {
         fs.damage().clear(inode.ino);
         if (!inode.isDeleted()) {
             fill(inode, found);
-            fs.log().info("scrub has repaired the directory " + CommandCall.shown(inode.path()));
+            fs.log().info("scrub has repaired the directory " + CommandInvocation.shown(inode.path()));
             repaired++;
         }
     }
@@ -256,7 +256,7 @@ final class MetadataScrub {
      */
     void fill(Inode inode, Map<Bytes, Inode> found) {
         Directory directory = requireNonNull(inode.directory());
-        FsNamespace namespace = fs.namespace();
+        NamespaceMutator namespace = fs.namespace();
         new TreeMap<>(directory.entries()).forEach((key, entry) -> {
             if (entry.ino() != 0 && !found.containsKey(key) && !salvage.awaits(entry.ino(), inode, key)) {
                 fs.damage().clear(entry.ino());
@@ -272,7 +272,8 @@ final class MetadataScrub {
         for (Map.Entry<Bytes, Inode> entry : found.entrySet()) {
             Inode child = Objects.requireNonNullElse(fs.cache().cached(entry.getValue().ino), entry.getValue());
             namespace.setEntry(inode, entry.getKey(), child.ino);
-            boolean counts = child.links().indexOf(new Inode.Link(inode.ino, Directory.nameOf(entry.getKey()))) == 0;
+            boolean counts =
+                    child.links().indexOf(new Inode.ParentDentry(inode.ino, Directory.nameOf(entry.getKey()))) == 0;
             sum = counts ? sum.plus(child.attributes().share()) : sum;
         }
         RecursiveStats tree = sum;

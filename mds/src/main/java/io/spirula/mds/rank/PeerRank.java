@@ -3,9 +3,9 @@ package io.spirula.mds.rank;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsState;
+import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.Subtree;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.util.HashSet;
@@ -44,7 +44,7 @@ final class PeerRank {
     private long taken;
     private Bytes handover;
     private long handoverNumber;
-    private @Nullable SubtreeExport export;
+    private @Nullable SubtreeExporter export;
     private boolean importing;
     private boolean sending;
     private boolean hasNews;
@@ -59,7 +59,7 @@ final class PeerRank {
         handover = records.getOrDefault(handoverKey, Bytes.EMPTY);
         handoverNumber = handover.isEmpty()
                 ? 0
-                : SubtreeHandover.CODEC.fromBytes(handover).number();
+                : SubtreeExportRecord.CODEC.fromBytes(handover).number();
     }
 
     private MdsState state() {
@@ -98,8 +98,8 @@ final class PeerRank {
         return handover.isEmpty() && export == null && isReady();
     }
 
-    void export(List<Subtree> subtrees) {
-        export = new SubtreeExport(own, this, subtrees);
+    void export(List<ExportedSubtree> subtrees) {
+        export = new SubtreeExporter(own, this, subtrees);
         export.start();
     }
 
@@ -108,15 +108,16 @@ final class PeerRank {
     }
 
     /** Journals the record of an export to the peer, and sends it once it is durable. */
-    void commit(SubtreeHandover record) {
-        handover = SubtreeHandover.CODEC.toBytes(record);
+    void commit(SubtreeExportRecord record) {
+        handover = SubtreeExportRecord.CODEC.toBytes(record);
         handoverNumber = record.number();
         fs.journal().put(fs.subtrees().table, handoverKey, handover);
         send();
     }
 
     /**
-     * Journals that this rank has imported the subtrees of the peer's {@link SubtreeHandover} with the given number.
+     * Journals that this rank has imported the subtrees of the peer's {@link SubtreeExportRecord} with the given
+     * number.
      */
     void take(long number) {
         taken = number;
@@ -145,10 +146,10 @@ final class PeerRank {
         Set<Long> recalled = new HashSet<>(status.recalled());
         fs.subtrees().recall(subtree -> recalled.contains(subtree.id), "a reason that rank 0 has logged");
         if (!importing && !status.handover().isEmpty()) {
-            SubtreeHandover offered = SubtreeHandover.CODEC.fromBytes(status.handover());
+            SubtreeExportRecord offered = SubtreeExportRecord.CODEC.fromBytes(status.handover());
             if (offered.number() > taken) {
                 importing = true;
-                new SubtreeImport(own, this, offered).start();
+                new SubtreeImporter(own, this, offered).start();
             }
         }
     }
@@ -166,7 +167,7 @@ final class PeerRank {
         if (sending || state() != MdsState.ACTIVE && state() != MdsState.STOPPING) {
             return;
         }
-        List<Subtree> lent = fs.subtrees().all().stream()
+        List<ExportedSubtree> lent = fs.subtrees().all().stream()
                 .filter(subtree -> subtree.rank == rank)
                 .toList();
         List<Long> open = own.sessions.all().stream()

@@ -8,10 +8,10 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.caps.QuiesceLocks;
 import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
-import io.spirula.mds.state.Subtree;
 import io.spirula.mds.state.WrongRankException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -188,7 +188,7 @@ final class QuiesceAgent {
     }
 
     /** Recalls the matching subtrees to rank 0, and returns whether any of them is still exported. */
-    private boolean recall(Predicate<Subtree> which) {
+    private boolean recall(Predicate<ExportedSubtree> which) {
         boolean any = fs.subtrees().recall(which, "a quiesce set");
         if (any && !awaitsSubtrees) {
             awaitsSubtrees = true;

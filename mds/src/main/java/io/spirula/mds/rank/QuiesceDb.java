@@ -2,10 +2,10 @@ package io.spirula.mds.rank;
 
 import static java.util.Objects.requireNonNull;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Errno;
@@ -47,7 +47,7 @@ final class QuiesceDb {
      */
     record WritesAndReplies(SortedMap<String, Bytes> records, List<PendingReply> answers) {}
 
-    record PendingReply(Outcome outcome, Consumer<Outcome> reply) implements Runnable {
+    record PendingReply(CommandHandlerResult outcome, Consumer<CommandHandlerResult> reply) implements Runnable {
         @Override
         public void run() {
             reply.accept(outcome);
@@ -57,7 +57,7 @@ final class QuiesceDb {
     /** A {@code quiesce db} command that has not been answered yet. */
     private static final class PendingQuiesceCommand {
         final QuiesceRequest request;
-        final Consumer<Outcome> reply;
+        final Consumer<CommandHandlerResult> reply;
         final long deadlineNanos;
 
         @Nullable
@@ -65,9 +65,9 @@ final class QuiesceDb {
 
         /** The result, or null while the request awaits its set. */
         @Nullable
-        Outcome result;
+        CommandHandlerResult result;
 
-        PendingQuiesceCommand(QuiesceRequest request, Consumer<Outcome> reply, long nowNanos) {
+        PendingQuiesceCommand(QuiesceRequest request, Consumer<CommandHandlerResult> reply, long nowNanos) {
             this.request = request;
             this.reply = reply;
             deadlineNanos = nowNanos + request.awaitNanos();
@@ -75,7 +75,7 @@ final class QuiesceDb {
         }
     }
 
-    private static final Outcome SUCCESS = Outcome.text("");
+    private static final CommandHandlerResult SUCCESS = CommandHandlerResult.text("");
 
     private final SortedMap<String, QuiesceSet> sets = new TreeMap<>();
     private final SortedSet<String> unsaved = new TreeSet<>();
@@ -129,13 +129,13 @@ final class QuiesceDb {
      * Applies a {@code quiesce db} command to the quiesce sets. A later {@link #advance} produces the reply. The caller
      * must call {@code advance} before and after this method, with the same {@code nowNanos}.
      */
-    void submit(QuiesceRequest request, long nowNanos, Consumer<Outcome> reply) {
+    void submit(QuiesceRequest request, long nowNanos, Consumer<CommandHandlerResult> reply) {
         var call = new PendingQuiesceCommand(request, reply, nowNanos);
         try {
             carryOut(call, nowNanos);
             call.result = request.awaitNanos() == QuiesceRequest.NONE ? SUCCESS : null;
         } catch (CommandException r) {
-            call.result = Outcome.refused(r.errno(), r.text());
+            call.result = CommandHandlerResult.refused(r.errno(), r.text());
         }
         calls.add(call);
     }
@@ -159,7 +159,10 @@ final class QuiesceDb {
         if (set == null && request.addsRoots() && request.ifVersion() <= 0) {
             set = new QuiesceSet(id, request.owner(), nowNanos);
         } else if (set == null) {
-            require(!request.isChange() && !awaits, Errno.ENOENT, "there is no set '" + CommandCall.shown(id) + "'");
+            require(
+                    !request.isChange() && !awaits,
+                    Errno.ENOENT,
+                    "there is no set '" + CommandInvocation.shown(id) + "'");
             return;
         }
         require(request.mayUse(set), Errno.EACCES, "the set belongs to another key");
@@ -210,7 +213,7 @@ final class QuiesceDb {
         }
         for (PendingQuiesceCommand call : calls) {
             if (hasOtherMembers && set.isActive() && set.id.equals(call.id)) {
-                call.result = Outcome.refused(Errno.EINTR, "the members of the set have changed");
+                call.result = CommandHandlerResult.refused(Errno.EINTR, "the members of the set have changed");
             }
         }
     }
@@ -279,7 +282,7 @@ final class QuiesceDb {
         for (PendingQuiesceCommand call : calls) {
             if (call.result != null) {
                 Bytes listing = Json.render(describe(call, header, nowNanos), "json-pretty");
-                var outcome = new Outcome(call.result.result(), call.result.text(), listing, false);
+                var outcome = new CommandHandlerResult(call.result.result(), call.result.text(), listing, false);
                 effects.answers.add(new PendingReply(outcome, call.reply));
             }
         }
@@ -299,20 +302,21 @@ final class QuiesceDb {
      * Returns the result of a command with {@code --await}, or null if it keeps waiting. A successful await restarts
      * the set's expiration timer.
      */
-    private @Nullable Outcome await(PendingQuiesceCommand call, long nowNanos) {
+    private @Nullable CommandHandlerResult await(PendingQuiesceCommand call, long nowNanos) {
         QuiesceSet set = requireNonNull(sets.get(call.id));
         String text = "the set is " + set.state();
         return switch (set.state()) {
-            case QUIESCING -> nowNanos < call.deadlineNanos ? null : Outcome.refused(Errno.EINPROGRESS, text);
+            case QUIESCING ->
+                nowNanos < call.deadlineNanos ? null : CommandHandlerResult.refused(Errno.EINPROGRESS, text);
             case QUIESCED -> {
                 set.renew(nowNanos);
                 changed(set);
                 yield SUCCESS;
             }
             case RELEASED -> SUCCESS;
-            case EXPIRED, TIMEDOUT -> Outcome.refused(Errno.ETIMEDOUT, text);
-            case FAILED -> Outcome.refused(Errno.EBADF, text);
-            case CANCELED -> Outcome.refused(Errno.ECANCELED, text);
+            case EXPIRED, TIMEDOUT -> CommandHandlerResult.refused(Errno.ETIMEDOUT, text);
+            case FAILED -> CommandHandlerResult.refused(Errno.EBADF, text);
+            case CANCELED -> CommandHandlerResult.refused(Errno.ECANCELED, text);
         };
     }
 

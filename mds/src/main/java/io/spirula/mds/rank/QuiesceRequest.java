@@ -1,7 +1,7 @@
 package io.spirula.mds.rank;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.types.Errno;
 import java.util.List;
 import java.util.Locale;
@@ -54,7 +54,7 @@ record QuiesceRequest(
      *
      * @throws CommandException with EINVAL if the arguments do not fit together
      */
-    static QuiesceRequest of(CommandCall call) {
+    static QuiesceRequest of(CommandInvocation call) {
         SortedSet<String> roots = new TreeSet<>();
         call.strings("roots").forEach(root -> roots.add(path(root)));
         String setId = call.find("set_id");
@@ -78,7 +78,7 @@ record QuiesceRequest(
         return request;
     }
 
-    private static Action action(CommandCall call, boolean hasRoots) {
+    private static Action action(CommandInvocation call, boolean hasRoots) {
         List<Action> named = Stream.of("include", "exclude", "reset", "release", "cancel", "query")
                 .filter(call::flag)
                 .map(name -> Action.valueOf(name.toUpperCase(Locale.ROOT)))
@@ -120,11 +120,11 @@ record QuiesceRequest(
                 Stream.of(path.split("/")).filter(name -> !name.isEmpty()).toList();
         require(
                 !path.matches("(?s)[a-z]+:.*") && !names.contains(".") && !names.contains(".."),
-                "'" + CommandCall.shown(root) + "' is not a plain path");
+                "'" + CommandInvocation.shown(root) + "' is not a plain path");
         return "/" + String.join("/", names);
     }
 
-    private static long nanos(CommandCall call, String name) {
+    private static long nanos(CommandInvocation call, String name) {
         double seconds = call.real(name, 0);
         require(seconds >= 0, "`" + name + "` must not be negative");
         return call.has(name) ? Math.min(Math.round(seconds * 1e9), MAX_NANOS) : NONE;

@@ -1,8 +1,8 @@
 package io.spirula.mds.rank;
 
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
@@ -78,7 +78,7 @@ final class QuiesceService {
      *
      * @throws CommandException with EAGAIN if the journal does not keep up
      */
-    void submit(QuiesceRequest request, Consumer<Outcome> reply) {
+    void submit(QuiesceRequest request, Consumer<CommandHandlerResult> reply) {
         String key = request.owner();
         if (unanswered.getOrDefault(key, 0) >= (answerBytes > MAX_ANSWER_BYTES ? 1 : MAX_UNANSWERED_PER_KEY)) {
             throw new CommandException(Errno.EAGAIN, "too many commands of this key wait for the journal, try again");

@@ -37,18 +37,18 @@ final class QuiesceSet {
     private static final int MEMBER_BYTES = 256;
 
     /** The state of a quiesce set or member, and the time at which it was entered. */
-    private record TimedState(QuiesceState state, long sinceNanos) {
+    private record StateAndEntryTime(QuiesceState state, long sinceNanos) {
         void encode(Encoder out) {
             out.string(state.name()).u64(sinceNanos);
         }
 
-        static TimedState decode(Decoder in) {
+        static StateAndEntryTime decode(Decoder in) {
             String name = in.string();
             QuiesceState state = Stream.of(QuiesceState.values())
                     .filter(known -> known.name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> new MalformedInput("an unknown state of a quiesce set"));
-            return new TimedState(state, in.u64());
+            return new StateAndEntryTime(state, in.u64());
         }
 
         Json describe(long referenceNanos) {
@@ -64,16 +64,16 @@ final class QuiesceSet {
     /** The version of the database at the last change, or 0 for a new set. */
     long version;
 
-    private final SortedMap<String, TimedState> members = new TreeMap<>();
-    private final SortedMap<String, TimedState> excluded = new TreeMap<>();
-    private TimedState stage;
+    private final SortedMap<String, StateAndEntryTime> members = new TreeMap<>();
+    private final SortedMap<String, StateAndEntryTime> excluded = new TreeMap<>();
+    private StateAndEntryTime stage;
     private long timeoutNanos;
     private long expirationNanos;
 
     QuiesceSet(String id, String owner, long nowNanos) {
         this.id = id;
         this.owner = owner;
-        stage = new TimedState(QUIESCING, nowNanos);
+        stage = new StateAndEntryTime(QUIESCING, nowNanos);
     }
 
     QuiesceState state() {
@@ -131,7 +131,7 @@ final class QuiesceSet {
             for (String root : request.roots()) {
                 if (!isActive() || !members.containsKey(root)) {
                     excluded.remove(root);
-                    members.put(root, new TimedState(QUIESCING, nowNanos));
+                    members.put(root, new StateAndEntryTime(QUIESCING, nowNanos));
                     changed = true;
                 }
             }
@@ -144,13 +144,13 @@ final class QuiesceSet {
      * Updates the members' states from the quiesce agent, and checks the timeout. Returns whether the set has changed.
      */
     boolean follow(Function<String, QuiesceState> pauses, long nowNanos) {
-        TimedState before = stage;
+        StateAndEntryTime before = stage;
         boolean changed = false;
-        for (Map.Entry<String, TimedState> member : members.entrySet()) {
+        for (Map.Entry<String, StateAndEntryTime> member : members.entrySet()) {
             QuiesceState reported = pauses.apply(member.getKey());
             if (reported != member.getValue().state) {
                 // A pause that is incomplete again has had a gap.
-                member.setValue(new TimedState(reported == QUIESCED ? QUIESCED : FAILED, nowNanos));
+                member.setValue(new StateAndEntryTime(reported == QUIESCED ? QUIESCED : FAILED, nowNanos));
                 changed = true;
             }
         }
@@ -174,18 +174,18 @@ final class QuiesceSet {
     }
 
     private void enter(QuiesceState next, long nowNanos) {
-        stage = stage.state == next ? stage : new TimedState(next, nowNanos);
+        stage = stage.state == next ? stage : new StateAndEntryTime(next, nowNanos);
     }
 
     /** Ends the set and all members with RELEASED or FAILED. */
     void end(QuiesceState last, long nowNanos) {
-        members.replaceAll((root, member) -> new TimedState(last, nowNanos));
+        members.replaceAll((root, member) -> new StateAndEntryTime(last, nowNanos));
         enter(last, nowNanos);
     }
 
     /** Restarts the expiration timer of this quiesce set. */
     void renew(long nowNanos) {
-        stage = new TimedState(stage.state, nowNanos);
+        stage = new StateAndEntryTime(stage.state, nowNanos);
     }
 
     /** Moves a quiesced set to EXPIRED if its expiration time has passed, and returns whether it did. */
@@ -208,7 +208,7 @@ final class QuiesceSet {
     Json describe(long nowNanos) {
         long reference = isActive() ? nowNanos : stage.sinceNanos;
         Json listed = Json.object();
-        for (Map<String, TimedState> some : List.of(members, excluded)) {
+        for (Map<String, StateAndEntryTime> some : List.of(members, excluded)) {
             some.forEach((root, member) -> listed.put(
                     "file:" + root,
                     Json.object()
@@ -231,8 +231,8 @@ final class QuiesceSet {
     private void encode(Encoder out) {
         out.string(id).string(owner).u64(version).u64(timeoutNanos).u64(expirationNanos);
         stage.encode(out);
-        out.map(members, (root, o) -> o.string(root), TimedState::encode);
-        out.map(excluded, (root, o) -> o.string(root), TimedState::encode);
+        out.map(members, (root, o) -> o.string(root), StateAndEntryTime::encode);
+        out.map(excluded, (root, o) -> o.string(root), StateAndEntryTime::encode);
     }
 
     private static QuiesceSet decode(Decoder in) {
@@ -240,9 +240,9 @@ final class QuiesceSet {
         set.version = in.u64();
         set.timeoutNanos = in.u64();
         set.expirationNanos = in.u64();
-        set.stage = TimedState.decode(in);
-        set.members.putAll(in.map(Decoder::string, TimedState::decode));
-        set.excluded.putAll(in.map(Decoder::string, TimedState::decode));
+        set.stage = StateAndEntryTime.decode(in);
+        set.members.putAll(in.map(Decoder::string, StateAndEntryTime::decode));
+        set.excluded.putAll(in.map(Decoder::string, StateAndEntryTime::decode));
         return set;
     }
 }

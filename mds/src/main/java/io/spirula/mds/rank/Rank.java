@@ -19,18 +19,18 @@ import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.Connection;
 import io.spirula.mds.Invariant;
-import io.spirula.mds.caps.CacheCoherence;
-import io.spirula.mds.caps.CapMigration;
+import io.spirula.mds.caps.CapMigrationNotifier;
+import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.data.SnapshotPurge;
 import io.spirula.mds.hook.FsHook;
+import io.spirula.mds.request.FsChangeHookInvoker;
 import io.spirula.mds.request.FsEventLog;
-import io.spirula.mds.request.FsHookRunner;
 import io.spirula.mds.request.RequestServer;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
+import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.MessageSizes;
+import io.spirula.mds.state.MessageMemoryEstimator;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.Subtree;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,27 +41,27 @@ import java.util.TreeMap;
 /** A rank of a file system, or a standby-replay daemon that follows one. {@link RankState} lists its states. */
 public final class Rank {
     /** The rank's access to the daemon's beacon, with which it asks the monitors for its next MDS state. */
-    public interface Beacon {
+    public interface BeaconControl {
         void want(MdsState state);
 
         /** Returns whether the monitors have not answered for so long that clients may be cut off, too. */
         boolean isLaggy();
     }
 
-    private record DeferredMessage(CephxKeyUsage account, Connection client, Message message) {}
+    private record DeferredMessage(CephxKeyResourceUsage account, Connection client, Message message) {}
 
     final RankContext fs;
-    final CacheCoherence coherence;
+    final CoherenceServices coherence;
     final SessionMap sessions;
     final RequestServer server;
     final FsEventLog events;
-    final CapMigration capMigration;
+    final CapMigrationNotifier capMigration;
     final SubtreeMigrator migrator;
     final UnfinishedRepairFlag repairMark;
     final QuiesceService quiescer;
     boolean isScrubbing;
 
-    private final Beacon beacon;
+    private final BeaconControl beacon;
     private final ClientStateRecovery recovery;
     private final SessionWatchdog watchdog;
     private final SnapshotPurge snapshotPurge;
@@ -69,25 +69,25 @@ public final class Rank {
     private RankState state = new RankState.Standby();
     private int blocklistEpoch;
 
-    public Rank(RankContext fs, Beacon beacon, List<FsHook> installed, PerfRegistry registry) {
+    public Rank(RankContext fs, BeaconControl beacon, List<FsHook> installed, PerfRegistry registry) {
         this.fs = fs;
         this.beacon = beacon;
         repairMark = new UnfinishedRepairFlag(fs);
         SortedMap<Long, MdsSession> byId = new TreeMap<>();
         var counters = new PerfCounters("mds");
         events = new FsEventLog(fs);
-        var hooks = new FsHookRunner(fs, events, installed);
-        coherence = CacheCoherence.of(fs, byId, hooks::written);
+        var hooks = new FsChangeHookInvoker(fs, events, installed);
+        coherence = CoherenceServices.of(fs, byId, hooks::written);
         sessions = new SessionMap(fs, coherence, byId);
 
-        capMigration = new CapMigration(fs, coherence);
+        capMigration = new CapMigrationNotifier(fs, coherence);
         migrator = new SubtreeMigrator(this);
         server = new RequestServer(fs, coherence, hooks, byId.values(), migrator::isHandingOverTo, counters);
         recovery = new ClientStateRecovery(fs, coherence, server, sessions);
         watchdog = new SessionWatchdog(fs, coherence, sessions, server);
         snapshotPurge = new SnapshotPurge(fs);
         quiescer = new QuiesceService(this);
-        RankCounters.register(this, counters, registry);
+        RankPerfGauges.register(this, counters, registry);
     }
 
     /** Returns whether the rank serves clients. A rank that is stopping does so until it has returned its subtrees. */
@@ -105,7 +105,7 @@ public final class Rank {
     }
 
     /** Returns the subtrees that rank 0 has exported, or that another rank has imported. */
-    public List<Subtree> subtrees() {
+    public List<ExportedSubtree> subtrees() {
         return List.copyOf(fs.subtrees().all());
     }
 
@@ -308,14 +308,14 @@ public final class Rank {
     }
 
     private void resume(DeferredMessage waiting) {
-        waiting.account.charge(-MessageSizes.of(waiting.message));
+        waiting.account.charge(-MessageMemoryEstimator.of(waiting.message));
         if (isActive()) {
             serve(waiting.client, waiting.message);
         }
     }
 
     public void dispatch(Connection client, Message message) {
-        if (!ClientMessageAccess.existsFor(message.getClass())) {
+        if (!AcceptedClientMessage.existsFor(message.getClass())) {
             fs.cluster().audit().denied(client, () -> message.getClass().getSimpleName());
             return;
         }
@@ -350,12 +350,12 @@ public final class Rank {
     }
 
     private void defer(Connection client, Message message) {
-        CephxKeyUsage account = sessions.accountOf(client);
+        CephxKeyResourceUsage account = sessions.accountOf(client);
         if (account.isOverdrawn()) {
             client.close();
             return;
         }
-        account.charge(MessageSizes.of(message));
+        account.charge(MessageMemoryEstimator.of(message));
         deferred.add(new DeferredMessage(account, client, message));
     }
 
@@ -364,7 +364,7 @@ public final class Rank {
      * session renewal is served at once instead, so that an otherwise idle key does not count as competing for time.
      */
     private void schedule(Connection client, Message message) {
-        CephxKeyUsage account = sessions.accountOf(client);
+        CephxKeyResourceUsage account = sessions.accountOf(client);
         if (message instanceof ClientSession m && m.op() == ClientSession.REQUEST_RENEWCAPS && keeps(client)) {
             serve(client, message);
             return;
@@ -373,7 +373,7 @@ public final class Rank {
             client.close();
             return;
         }
-        long bytes = MessageSizes.of(message);
+        long bytes = MessageMemoryEstimator.of(message);
         int held = fs.scheduler().isPaused(account) ? client.hold((int) Math.min(bytes, 1 << 28)) : 0;
         fs.scheduler().submit(account, bytes, () -> {
             client.release(held);
@@ -407,7 +407,7 @@ public final class Rank {
                             .handle(
                                     session,
                                     m,
-                                    ClientMessageAccess.flushable(
+                                    AcceptedClientMessage.flushable(
                                             session, m, coherence.caps().isActive()));
                     if (m.cap().dirty() != 0 || m.op() == ClientCaps.FLUSHSNAP) {
                         sessions.evictIfOverdrawn(session);

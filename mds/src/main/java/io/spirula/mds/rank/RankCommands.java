@@ -1,19 +1,19 @@
 package io.spirula.mds.rank;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsEvent;
 import io.spirula.mds.state.DamageTable;
+import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.InodeCache;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.Subtree;
 import io.spirula.mds.store.AsyncForEach;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
             + " name=owner,type=CephString,req=false name=own_only,type=CephBool,req=false";
 
     private interface RankCommand {
-        void run(Rank rank, CommandCall call, Consumer<Outcome> done);
+        void run(Rank rank, CommandInvocation call, Consumer<CommandHandlerResult> done);
     }
 
     public void register() {
@@ -76,7 +76,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
                         scrub(rank, "/", List.of("recursive", "repair", MetadataScrub.SCAN_DATA), call, done));
         add("damage rm name=damage_id,type=CephInt", "Remove a damage table entry", (rank, call, done) -> {
             rank.fs.damage().clear(call.integer("damage_id", 0));
-            done.accept(Outcome.text(""));
+            done.accept(CommandHandlerResult.text(""));
         });
         add(
                 "events name=after,type=CephInt,range=0,req=false",
@@ -86,7 +86,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
     }
 
     /** Registers a read-only command that answers immediately, in JSON. */
-    private void addQuery(String signature, String help, BiFunction<Rank, CommandCall, Object> query) {
+    private void addQuery(String signature, String help, BiFunction<Rank, CommandInvocation, Object> query) {
         add(signature, help, (rank, call, done) -> done.accept(Json.answer(call, query.apply(rank, call))));
     }
 
@@ -100,22 +100,22 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
                 for (String name : call.arguments().keySet()) {
                     if (!name.equals("format") && !signature.contains("name=" + name + ",")) {
                         throw new CommandException(
-                                Errno.EINVAL, "unsupported argument '" + CommandCall.shown(name) + "'");
+                                Errno.EINVAL, "unsupported argument '" + CommandInvocation.shown(name) + "'");
                     }
                 }
                 action.run(rank, call, done);
             } catch (CommandException r) {
-                done.accept(Outcome.refused(r.errno(), r.text()));
+                done.accept(CommandHandlerResult.refused(r.errno(), r.text()));
             }
         });
     }
 
-    private static List<MdsSession> matching(Rank rank, CommandCall call) {
+    private static List<MdsSession> matching(Rank rank, CommandInvocation call) {
         Stream<MdsSession> sessions = rank.sessions().stream();
         for (String filter : call.strings("filters")) {
             String[] parts = (filter.matches("\\d+") ? "id=" + filter : filter).split("=", 2);
             if (!FILTER.matcher(filter).matches()) {
-                throw new CommandException(Errno.EINVAL, "Invalid filter '" + CommandCall.shown(filter) + "'");
+                throw new CommandException(Errno.EINVAL, "Invalid filter '" + CommandInvocation.shown(filter) + "'");
             }
             sessions = sessions.filter(session -> switch (parts[0]) {
                 case "id" -> parts[1].equals(Long.toString(session.id));
@@ -134,7 +134,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         return session.isOpen() ? "open" : "killing";
     }
 
-    private static Object listSessions(Rank rank, CommandCall call) {
+    private static Object listSessions(Rank rank, CommandInvocation call) {
         return Json.list(matching(rank, call), session -> {
             Json metadata = Json.object();
             session.metadata().forEach(metadata::put);
@@ -159,7 +159,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         });
     }
 
-    private static void evict(Rank rank, CommandCall call, Consumer<Outcome> done) {
+    private static void evict(Rank rank, CommandInvocation call, Consumer<CommandHandlerResult> done) {
         if (call.strings("filters").isEmpty()) {
             throw new CommandException(Errno.EINVAL, "name the clients to evict, for example with id=4305");
         }
@@ -167,16 +167,17 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
                 8,
                 matching(rank, call).iterator(),
                 (session, then) -> rank.sessions.evict(session, "on request", then),
-                () -> done.accept(Outcome.text("")));
+                () -> done.accept(CommandHandlerResult.text("")));
     }
 
-    private static Object listRequests(Rank rank, CommandCall call) {
+    private static Object listRequests(Rank rank, CommandInvocation call) {
         List<Json> requests = rank.server.waitingFor(Duration.ZERO);
         return Json.object().put("ops", requests).put("num_ops", requests.size());
     }
 
-    private static void flush(Rank rank, CommandCall call, Consumer<Outcome> done) {
-        Outcome flushed = Json.answer(call, Json.object().put("message", "").put("return_code", 0));
+    private static void flush(Rank rank, CommandInvocation call, Consumer<CommandHandlerResult> done) {
+        CommandHandlerResult flushed =
+                Json.answer(call, Json.object().put("message", "").put("return_code", 0));
         rank.coherence.caps().purgeQueue().flush(() -> rank.fs.journal().flush(() -> done.accept(flushed)));
     }
 
@@ -184,7 +185,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
      * Runs {@code cache drop}. Trims the cache until it stops shrinking, because a directory can be dropped only after
      * its cached children.
      */
-    private static void dropCache(Rank rank, CommandCall call, Consumer<Outcome> done) {
+    private static void dropCache(Rank rank, CommandInvocation call, Consumer<CommandHandlerResult> done) {
         InodeCache cache = rank.fs.cache();
         rank.fs.journal().flush(() -> {
             for (int before = -1; before != cache.inodeCount(); cache.trim(0)) {
@@ -195,12 +196,12 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         });
     }
 
-    private static Object listSubtrees(Rank rank, CommandCall call) {
+    private static Object listSubtrees(Rank rank, CommandInvocation call) {
         return Json.list(rank.subtrees(), subtree -> {
             Json root =
                     Json.object().put("path", subtree.pathText()).put("dirfrag", "0x" + Long.toHexString(subtree.root));
             return Json.object()
-                    .put("is_auth", subtree.phase() == Subtree.MigrationState.HERE)
+                    .put("is_auth", subtree.phase() == ExportedSubtree.MigrationState.HERE)
                     .put("auth_first", subtree.rank)
                     .put("state", subtree.phase().name().toLowerCase(Locale.ROOT))
                     .put("dir", root);
@@ -213,7 +214,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         }
     }
 
-    private static Object listDamage(Rank rank, CommandCall call) {
+    private static Object listDamage(Rank rank, CommandInvocation call) {
         return Json.list(
                 rank.fs.damage().all().entrySet(),
                 entry -> Json.object()
@@ -222,7 +223,8 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
                         .put("ino", entry.getKey()));
     }
 
-    private static void scrub(Rank rank, String path, List<String> options, CommandCall call, Consumer<Outcome> done) {
+    private static void scrub(
+            Rank rank, String path, List<String> options, CommandInvocation call, Consumer<CommandHandlerResult> done) {
         requireRankZero(rank);
         if (rank.isScrubbing) {
             throw new CommandException(Errno.EBUSY, "a scrub is running: wait until 'scrub status' shows its end");
@@ -236,7 +238,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
             rank.isScrubbing = false;
             done.accept(
                     summary == null
-                            ? Outcome.refused(Errno.ENOENT, "no such directory")
+                            ? CommandHandlerResult.refused(Errno.ENOENT, "no such directory")
                             : Json.answer(call, summary)
                                     .withText(
                                             options.contains("force")
@@ -245,14 +247,14 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         }));
     }
 
-    private static void listEvents(Rank rank, CommandCall call, Consumer<Outcome> done) {
+    private static void listEvents(Rank rank, CommandInvocation call, Consumer<CommandHandlerResult> done) {
         requireRankZero(rank);
         rank.events.read(
                 call.integer("after", 0),
                 events -> done.accept(Json.answer(call, Json.list(events, RankCommands::describe))));
     }
 
-    private static void quiesce(Rank rank, CommandCall call, Consumer<Outcome> done) {
+    private static void quiesce(Rank rank, CommandInvocation call, Consumer<CommandHandlerResult> done) {
         requireRankZero(rank);
         rank.quiescer.submit(QuiesceRequest.of(call), done);
     }

@@ -13,7 +13,7 @@ import java.util.Map;
  *
  * @param sessions the clients with an open session
  * @param taken the number of the receiver's last handover that the sender has imported
- * @param handover the sender's unconfirmed {@link SubtreeHandover}, or empty
+ * @param handover the sender's unconfirmed {@link SubtreeExportRecord}, or empty
  * @param recalled the ids of the subtrees that rank 0 wants back
  * @param mayStop whether rank 0 has seen that the receiver is stopping, and has all its subtrees
  * @param directories encoded attributes: for rank 0, of subtrees' roots by the subtrees' ids; from rank 0, of the

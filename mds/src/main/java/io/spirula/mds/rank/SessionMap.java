@@ -3,7 +3,7 @@ package io.spirula.mds.rank;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.auth.AuthenticatedPeer;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsMap;
@@ -17,12 +17,12 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.ClientPermissions;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.MessageSizes;
+import io.spirula.mds.state.MessageMemoryEstimator;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
@@ -55,10 +55,10 @@ final class SessionMap {
     private static final int RECLAIM_BURST = 32;
 
     private final RankContext fs;
-    private final CacheCoherence coherence;
+    private final CoherenceServices coherence;
     private final SortedMap<Long, MdsSession> byId;
 
-    SessionMap(RankContext fs, CacheCoherence coherence, SortedMap<Long, MdsSession> byId) {
+    SessionMap(RankContext fs, CoherenceServices coherence, SortedMap<Long, MdsSession> byId) {
         this.fs = fs;
         this.coherence = coherence;
         this.byId = byId;
@@ -142,7 +142,7 @@ final class SessionMap {
         }
     }
 
-    CephxKeyUsage accountOf(Connection client) {
+    CephxKeyResourceUsage accountOf(Connection client) {
         AuthenticatedPeer peer = requireNonNull(client.authenticated());
         MdsSession session = find(client);
         return session != null ? session.account : fs.accounts().of(peer.name().toString());
@@ -168,7 +168,7 @@ final class SessionMap {
                     .log(
                             peer.name().toString(),
                             fs.log()::warn,
-                            () -> "client session of " + peer.name() + " denied: " + CommandCall.shown(refusal));
+                            () -> "client session of " + peer.name() + " denied: " + CommandInvocation.shown(refusal));
             accountOf(client)
                     .send(
                             client,
@@ -211,7 +211,7 @@ final class SessionMap {
                     + client.socketAddr().host() + ": see mds_allow_translated_addresses";
         } else if (missing != 0) {
             return "missing required features '0x" + Long.toHexString(missing) + "'";
-        } else if (MessageSizes.of(metadata) > MAX_METADATA_BYTES) {
+        } else if (MessageMemoryEstimator.of(metadata) > MAX_METADATA_BYTES) {
             return "the client's metadata is too large";
         } else if (accountOf(client).sessions().size() >= fs.settings().limits().sessionsPerKey()) {
             return "the key has too many sessions";
@@ -225,7 +225,7 @@ final class SessionMap {
      */
     private boolean hasOwnAddress(Connection client) {
         EntityAddr stated = client.peerAddrs().front();
-        CephxKeyUsage account = accountOf(client);
+        CephxKeyResourceUsage account = accountOf(client);
         Stream<EntityAddr> others = Stream.concat(
                 fs.map().daemons().values().stream().flatMap(daemon -> daemon.addrs().list().stream()),
                 byId.values().stream().filter(other -> other.account != account).map(other -> other.address));
@@ -372,12 +372,12 @@ final class SessionMap {
                 errno == 0 && earlier != null ? EntityAddrs.of(earlier.address) : EntityAddrs.NONE));
         if (request.flags() != ClientReclaim.RESET) {
             reply.accept(Errno.EOPNOTSUPP);
-        } else if (earlier != null && !ClientMessageAccess.mayReclaim(session, earlier)) {
+        } else if (earlier != null && !AcceptedClientMessage.mayReclaim(session, earlier)) {
             reply.accept(Errno.EPERM);
         } else if (earlier != null && !takeReclaim(session.account)) {
             reply.accept(Errno.EBUSY);
         } else {
-            session.setUuid(CommandCall.shown(request.uuid()));
+            session.setUuid(CommandInvocation.shown(request.uuid()));
             if (earlier == null) {
                 reply.accept(0);
             } else {
@@ -386,7 +386,7 @@ final class SessionMap {
         }
     }
 
-    private boolean takeReclaim(CephxKeyUsage account) {
+    private boolean takeReclaim(CephxKeyResourceUsage account) {
         long restoredAt = Math.max(account.reclaimsRestoredAtNanos(), fs.nanoTime()) + RECLAIM_NANOS;
         boolean granted = restoredAt - fs.nanoTime() <= RECLAIM_BURST * RECLAIM_NANOS;
         if (granted) {

@@ -6,10 +6,10 @@ import io.spirula.common.message.HealthChecks;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.mon.MdsHealthMetric;
-import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.request.RequestServer;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.RankContext;
 import java.time.Duration;
@@ -31,7 +31,7 @@ final class SessionWatchdog {
     private static final int MAX_RECALL = 30_000;
 
     private final RankContext fs;
-    private final CacheCoherence coherence;
+    private final CoherenceServices coherence;
     private final SessionMap sessions;
     private final RequestServer server;
     private final Set<MdsSession> late = new LinkedHashSet<>();
@@ -44,7 +44,7 @@ final class SessionWatchdog {
     private long lastTickNanos;
     private long newestBatchAtLastTick;
 
-    SessionWatchdog(RankContext fs, CacheCoherence coherence, SessionMap sessions, RequestServer server) {
+    SessionWatchdog(RankContext fs, CoherenceServices coherence, SessionMap sessions, RequestServer server) {
         this.fs = fs;
         this.coherence = coherence;
         this.sessions = sessions;
@@ -147,7 +147,7 @@ final class SessionWatchdog {
             metrics.add(warning(MdsHealthMetric.CLIENT_LATE_RELEASE, text));
         });
         fs.accounts().all().stream()
-                .filter(CephxKeyUsage::isFull)
+                .filter(CephxKeyResourceUsage::isFull)
                 .limit(10)
                 .forEach(account -> metrics.add(warning(
                         MdsHealthMetric.CLIENT_RECALL,

@@ -6,13 +6,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.cephfs.RecursiveStats;
-import io.spirula.mds.request.FsHookRunner;
+import io.spirula.mds.request.FsChangeHookInvoker;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.Subtree;
 import io.spirula.mds.state.SubtreeMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class SubtreeMigrator {
      * The pause after a pinned directory has returned to rank 0, during which it is not exported again. The pause
      * doubles if the directory keeps returning soon after each export.
      */
-    private record ExportDelay(long untilNanos, long lengthNanos) {
+    private record ReexportBackoff(long untilNanos, long lengthNanos) {
         boolean isRemembered(long nowNanos) {
             return nowNanos < untilNanos + lengthNanos;
         }
@@ -56,12 +56,12 @@ final class SubtreeMigrator {
     private final RankContext fs;
     private final SubtreeMap subtrees;
     private final SortedMap<Integer, PeerRank> peers = new TreeMap<>();
-    private final Map<Long, ExportDelay> delays = new HashMap<>();
+    private final Map<Long, ReexportBackoff> delays = new HashMap<>();
     /**
      * The subtrees whose return to rank 0 is postponed, each with the inode on which a client has yet to release
      * revoked caps.
      */
-    private final Map<Subtree, Inode> heldUp = new HashMap<>();
+    private final Map<ExportedSubtree, Inode> heldUp = new HashMap<>();
 
     /**
      * The last time at which no export back to rank 0 was waiting for resent client requests to finish. Exports wait
@@ -167,9 +167,9 @@ final class SubtreeMigrator {
     private void returnRecalled() {
         if (subtrees.self != 0 && peer(0).mayExport()) {
             heldUp.values().removeIf(inode -> inode.caps().stream().noneMatch(Cap::isRevoking));
-            List<Subtree> recalled = subtrees.all().stream()
-                    .filter(subtree ->
-                            (subtree.isRecalled() || stopping) && subtree.phase() == Subtree.MigrationState.HERE)
+            List<ExportedSubtree> recalled = subtrees.all().stream()
+                    .filter(subtree -> (subtree.isRecalled() || stopping)
+                            && subtree.phase() == ExportedSubtree.MigrationState.HERE)
                     .filter(subtree -> !heldUp.containsKey(subtree))
                     .toList();
             if (!recalled.isEmpty()) {
@@ -193,11 +193,11 @@ final class SubtreeMigrator {
     }
 
     /** Returns the first of the {@code recalled} subtrees, as many as one export back to rank 0 may carry. */
-    private static List<Subtree> firstOf(List<Subtree> recalled) {
+    private static List<ExportedSubtree> firstOf(List<ExportedSubtree> recalled) {
         Set<Long> directories = new HashSet<>();
         int count = 0;
         while (count < recalled.size() && directories.size() < RETURNED_DIRECTORIES) {
-            Subtree subtree = recalled.get(count++);
+            ExportedSubtree subtree = recalled.get(count++);
             directories.add(subtree.root);
             subtree.path().forEach(link -> directories.add(link.directory()));
         }
@@ -208,7 +208,7 @@ final class SubtreeMigrator {
         if (rank.server.usedPins().isEmpty() || rank.isScrubbing || rank.server.blocksExports()) {
             return;
         }
-        SortedMap<Integer, List<Subtree>> chosen = new TreeMap<>();
+        SortedMap<Integer, List<ExportedSubtree>> chosen = new TreeMap<>();
         long freeLevels = fs.settings().limits().subtreeLevels()
                 - subtrees.all().stream()
                         .mapToLong(subtree -> subtree.path().size())
@@ -221,11 +221,11 @@ final class SubtreeMigrator {
                 subtrees.recall(subtree -> subtree.isIn(ino), "a pin above");
             } else if (peer(pin.rank()).mayExport() && !isDelayed(ino)) {
                 rank.server.usedPins().remove(ino);
-                List<Inode.Link> path = pathOf(pin.directory());
+                List<Inode.ParentDentry> path = pathOf(pin.directory());
                 if (path.size() <= freeLevels) {
                     freeLevels -= path.size();
                     chosen.computeIfAbsent(pin.rank(), r -> new ArrayList<>())
-                            .add(new Subtree(subtrees.advanceClock(0), ino, pin.rank(), pin.spread(), path));
+                            .add(new ExportedSubtree(subtrees.advanceClock(0), ino, pin.rank(), pin.spread(), path));
                 } else {
                     reportFull(pin.directory());
                 }
@@ -237,7 +237,7 @@ final class SubtreeMigrator {
     /** Returns a directory's export pin if the directory should be exported now, or else null. */
     private @Nullable ExportPin pinOf(long ino, int ranks) {
         Inode directory = fs.cache().cached(ino);
-        if (directory == null || !subtrees.serves(directory) || FsHookRunner.keepsEvents(directory)) {
+        if (directory == null || !subtrees.serves(directory) || FsChangeHookInvoker.keepsEvents(directory)) {
             return null;
         }
         ExportPin pin = ExportPin.above(directory, ranks);
@@ -245,7 +245,7 @@ final class SubtreeMigrator {
     }
 
     private boolean isDelayed(long directory) {
-        ExportDelay delay = delays.get(directory);
+        ReexportBackoff delay = delays.get(directory);
         return delay != null && fs.nanoTime() < delay.untilNanos;
     }
 
@@ -258,8 +258,8 @@ final class SubtreeMigrator {
                                 + ", because its heap is too small for more subtrees");
     }
 
-    private static List<Inode.Link> pathOf(Inode directory) {
-        List<Inode.Link> path = new ArrayList<>();
+    private static List<Inode.ParentDentry> pathOf(Inode directory) {
+        List<Inode.ParentDentry> path = new ArrayList<>();
         for (Inode at = directory; at.parent() != null; at = at.parent()) {
             path.add(at.links().getFirst());
         }
@@ -267,24 +267,24 @@ final class SubtreeMigrator {
     }
 
     /** Returns the cached inodes of some subtrees. */
-    List<Inode> inodesOf(List<Subtree> some) {
-        Set<Subtree> wanted = new HashSet<>(some);
+    List<Inode> inodesOf(List<ExportedSubtree> some) {
+        Set<ExportedSubtree> wanted = new HashSet<>(some);
         return fs.cache().select(inode -> wanted.contains(subtrees.of(inode)));
     }
 
     /** Unfreezes subtrees after an import or an aborted export, and re-evaluates their caps. */
-    void thaw(List<Subtree> served) {
+    void thaw(List<ExportedSubtree> served) {
         List<Inode> cached = inodesOf(served);
         if (subtrees.self == 0) {
             subtrees.remove(served);
             long least = fs.settings().exportPause().toNanos();
-            for (Subtree subtree : served) {
-                ExportDelay last = delays.get(subtree.root);
+            for (ExportedSubtree subtree : served) {
+                ReexportBackoff last = delays.get(subtree.root);
                 long length = last == null ? least : Math.min(2 * last.lengthNanos, least << MAX_DOUBLINGS);
-                delays.put(subtree.root, new ExportDelay(fs.nanoTime() + length, length));
+                delays.put(subtree.root, new ReexportBackoff(fs.nanoTime() + length, length));
             }
         } else {
-            subtrees.put(served, Subtree.MigrationState.HERE);
+            subtrees.put(served, ExportedSubtree.MigrationState.HERE);
         }
         fs.cache().migrated(List.of());
         cached.forEach(rank.coherence.caps()::reevaluate);
@@ -295,16 +295,16 @@ final class SubtreeMigrator {
      * Postpones the next export of subtrees whose export was aborted because a client did not release its caps. The
      * delay is the cap revocation timeout, within which that client answers or is evicted.
      */
-    void postpone(List<Subtree> kept) {
+    void postpone(List<ExportedSubtree> kept) {
         long length = fs.settings().revokeTimeout().toNanos();
-        kept.forEach(subtree -> delays.put(subtree.root, new ExportDelay(fs.nanoTime() + length, length)));
+        kept.forEach(subtree -> delays.put(subtree.root, new ReexportBackoff(fs.nanoTime() + length, length)));
         fs.log()
                 .warn("rank 0 keeps " + kept.size() + " pinned directories for another "
                         + fs.settings().revokeTimeout().toSeconds()
                         + " seconds, because a client or an OSD blocks their export");
     }
 
-    private void reportRoot(Subtree subtree) {
+    private void reportRoot(ExportedSubtree subtree) {
         Inode cached = fs.cache().cached(subtree.root);
         if (ticks == 0
                 || (ticks + subtree.id) % REPORT_PERIOD == 0
@@ -317,8 +317,8 @@ final class SubtreeMigrator {
         }
     }
 
-    private void reportQuotas(Subtree subtree) {
-        for (Inode.Link link : subtree.path()) {
+    private void reportQuotas(ExportedSubtree subtree) {
+        for (Inode.ParentDentry link : subtree.path()) {
             Inode above = fs.cache().cached(link.directory());
             if (above != null && above.attributes().quota().isSet()) {
                 peer(subtree.rank).directories.put(above.ino, encode(above));
@@ -341,7 +341,7 @@ final class SubtreeMigrator {
      * rank 0, also updates the recursive statistics of the directories above the exported subtree.
      */
     private void take(long id, InodeAttributes attributes) {
-        Subtree subtree = subtrees.self == 0 ? subtrees.get(id) : null;
+        ExportedSubtree subtree = subtrees.self == 0 ? subtrees.get(id) : null;
         Inode copy = subtrees.self != 0
                 ? fs.cache().cached(id)
                 : subtree == null ? null : fs.cache().cached(subtree.root);
@@ -352,7 +352,7 @@ final class SubtreeMigrator {
         }
         if (subtree != null && !attributes.tree().equals(subtree.counted())) {
             fs.cache().find(subtree.path().getFirst().directory(), parent -> {
-                if (parent != null && subtree.phase() == Subtree.MigrationState.AWAY) {
+                if (parent != null && subtree.phase() == ExportedSubtree.MigrationState.AWAY) {
                     count(subtree, parent, attributes.tree());
                 }
             });
@@ -363,7 +363,7 @@ final class SubtreeMigrator {
      * Updates the recursive statistics of the directories above an exported subtree with the subtree's current
      * statistics.
      */
-    void count(Subtree subtree, Inode parent, RecursiveStats tree) {
+    void count(ExportedSubtree subtree, Inode parent, RecursiveStats tree) {
         fs.namespace().count(parent, tree.minus(subtree.counted()));
         subtree.setCounted(tree);
         subtrees.store(subtree);

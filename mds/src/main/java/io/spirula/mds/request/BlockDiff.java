@@ -11,8 +11,8 @@ import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RetryException;
-import io.spirula.mds.store.ObjectOps;
 import io.spirula.mds.store.RadosIo;
+import io.spirula.mds.store.RadosOpFactory;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -103,7 +103,7 @@ final class BlockDiff {
         request.session.account.charge(bytes);
         var place =
                 new RadosIo.ObjectLocation(layout.pool(), layout.namespace(), FileLayout.objectName(ino, nextObject));
-        request.fs.pools().read(place, ObjectOps.LIST_SNAPS, answer -> {
+        request.fs.pools().read(place, RadosOpFactory.LIST_SNAPS, answer -> {
             request.session.account.charge(-bytes);
             cost.accept(READ_COST_BYTES + (long) answer.output().size());
             failed = answer.hasFailed();

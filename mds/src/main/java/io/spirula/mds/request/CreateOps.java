@@ -188,7 +188,7 @@ final class CreateOps {
     }
 
     private static RequestResult created(ResolvedPath target, Inode inode) {
-        return RequestResult.of(RequestResult.Effect.REPLAYABLE, target.with(inode))
+        return RequestResult.of(RequestResult.ReplyTiming.REPLAYABLE, target.with(inode))
                 .asCreation();
     }
 }

@@ -13,7 +13,7 @@ final class FileLockOps {
     private FileLockOps() {}
 
     static RequestResult get(MdsRequest request) {
-        var args = (RequestArgs.Lock) request.message.args();
+        var args = (RequestArgs.FileLockArgs) request.message.args();
         FileLock wanted = lock(request, args);
         var free = new FileLock(
                 wanted.start(), wanted.length(), wanted.client(), wanted.owner(), wanted.pid(), FileLock.UNLOCK);
@@ -24,13 +24,13 @@ final class FileLockOps {
 
     /** Handles setfilelock. Returns null if the reply is sent by a callback, when the lock is granted or refused. */
     static @Nullable RequestResult set(MdsRequest request) {
-        var args = (RequestArgs.Lock) request.message.args();
+        var args = (RequestArgs.FileLockArgs) request.message.args();
         FileLock lock = lock(request, args);
         long ino = inode(request);
         ErrnoException.unless(!request.isReplay(), Errno.EINVAL);
         FileLocks locks = request.coherence.locks();
         switch (args.rule()) {
-            case RequestArgs.Lock.FCNTL, RequestArgs.Lock.FLOCK -> {
+            case RequestArgs.FileLockArgs.FCNTL, RequestArgs.FileLockArgs.FLOCK -> {
                 locks.set(ino, args.rule(), lock, args.blocks(), errno -> {
                     if (errno == FileLocks.MOVED) {
                         request.fs.reactor().execute(request);
@@ -40,8 +40,8 @@ final class FileLockOps {
                 });
                 return null;
             }
-            case RequestArgs.Lock.FCNTL_INTERRUPT -> locks.interrupt(ino, RequestArgs.Lock.FCNTL, lock);
-            case RequestArgs.Lock.FLOCK_INTERRUPT -> locks.interrupt(ino, RequestArgs.Lock.FLOCK, lock);
+            case RequestArgs.FileLockArgs.FCNTL_INTERRUPT -> locks.interrupt(ino, RequestArgs.FileLockArgs.FCNTL, lock);
+            case RequestArgs.FileLockArgs.FLOCK_INTERRUPT -> locks.interrupt(ino, RequestArgs.FileLockArgs.FLOCK, lock);
             default -> throw new ErrnoException(Errno.EOPNOTSUPP);
         }
         return RequestResult.EMPTY;
@@ -51,7 +51,7 @@ final class FileLockOps {
         return request.target().existing().ino;
     }
 
-    private static FileLock lock(MdsRequest request, RequestArgs.Lock args) {
+    private static FileLock lock(MdsRequest request, RequestArgs.FileLockArgs args) {
         FileLock lock = args.lock();
         boolean known =
                 lock.type() == FileLock.SHARED || lock.type() == FileLock.EXCLUSIVE || lock.type() == FileLock.UNLOCK;

@@ -6,15 +6,15 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.message.cephfs.FileLayout;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.ClusterServices;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.RetryException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -104,7 +104,7 @@ final class LayoutOps {
         String prefix = xattrPrefix(inode.attributes());
         if (!inode.attributes().isDirectory()) {
             ErrnoException.unless(inode.attributes().isFile(), Errno.EINVAL);
-            ErrnoException.unless(inode.attributes().size().equals(FileSize.EMPTY), Errno.ENOTEMPTY);
+            ErrnoException.unless(inode.attributes().size().equals(FileSizeAndTruncation.EMPTY), Errno.ENOTEMPTY);
         } else if (value == null && name.equals(prefix)) {
             return apply(request, inode, inode.isRoot() ? request.fs.defaultLayout() : FileLayout.NONE);
         }
@@ -170,7 +170,7 @@ final class LayoutOps {
     }
 
     private static long dataPool(MdsRequest request, long pool) {
-        ClusterServices cluster = request.fs.cluster();
+        RankClusterAccess cluster = request.fs.cluster();
         if (!cluster.mdsMap().dataPools().contains(pool)) {
             ErrnoException.unless(!request.hasNewestOsdMap, Errno.EINVAL);
             request.hasNewestOsdMap = true;
@@ -189,7 +189,7 @@ final class LayoutOps {
         if (inode.hasDataOperation()) {
             request.await(inode);
         }
-        ErrnoException.unless(inode.attributes().size().equals(FileSize.EMPTY), Errno.ENOTEMPTY);
+        ErrnoException.unless(inode.attributes().size().equals(FileSizeAndTruncation.EMPTY), Errno.ENOTEMPTY);
         request.settleLater(inode);
         return VirtualXattrs.update(request, inode, now -> {
             if (layout.pool() != now.layout().pool()

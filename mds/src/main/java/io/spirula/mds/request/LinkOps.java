@@ -3,7 +3,7 @@ package io.spirula.mds.request;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.caps.SnapRealms;
+import io.spirula.mds.caps.SnapRealmNotifier;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
 
@@ -30,7 +30,7 @@ final class LinkOps {
         request.acquire(inode, CapBits.LINK_SHARED, 0);
         request.announce(target, source);
         request.fs.namespace().link(target.directory(), target.name(), inode, request.time(), request.session);
-        return RequestResult.of(RequestResult.Effect.REPLAYABLE, target.with(inode));
+        return RequestResult.of(RequestResult.ReplyTiming.REPLAYABLE, target.with(inode));
     }
 
     static RequestResult unlink(MdsRequest request) {
@@ -43,7 +43,7 @@ final class LinkOps {
         request.lockName(target);
         request.announce(target, null);
         remove(request, target);
-        return RequestResult.of(RequestResult.Effect.REPLAYABLE, target.with(null));
+        return RequestResult.of(RequestResult.ReplyTiming.REPLAYABLE, target.with(null));
     }
 
     static RequestResult rename(MdsRequest request) {
@@ -93,7 +93,8 @@ final class LinkOps {
         if (from != to) {
             request.coherence.caps().refresh(request.session, from);
         }
-        if (SnapRealms.of(from) != SnapRealms.of(to)) { // Clients refuse this themselves, but the manager does it.
+        if (SnapRealmNotifier.of(from)
+                != SnapRealmNotifier.of(to)) { // Clients refuse this themselves, but the manager does it.
             request.coherence.realms().announceSplit(inode);
         }
         // Whether the move of a directory makes a cycle depends on other clients' moves, whose order a replay loses.
@@ -106,7 +107,7 @@ final class LinkOps {
         // libcephfs forgets the other names with the last reply, so it must not look them up again before that one.
         boolean early = replayable && (replaced == null || replaced.isDeleted());
         return RequestResult.of(
-                early ? RequestResult.Effect.REPLAYABLE : RequestResult.Effect.FINAL, target.with(inode));
+                early ? RequestResult.ReplyTiming.REPLAYABLE : RequestResult.ReplyTiming.FINAL, target.with(inode));
     }
 
     /**
@@ -116,7 +117,7 @@ final class LinkOps {
     private static void correctNames(MdsRequest request, Inode replaced) {
         replaced.links().forEach(request.coherence.leases()::invalidate);
         replaced.links().stream()
-                .mapToLong(Inode.Link::directory)
+                .mapToLong(Inode.ParentDentry::directory)
                 .distinct()
                 .forEach(directory -> request.coherence.caps().correct(request.session, directory));
     }

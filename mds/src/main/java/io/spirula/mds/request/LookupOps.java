@@ -50,7 +50,7 @@ final class LookupOps {
         // The reply has the inline data. With these bits the client opens and reads the file without another request.
         boolean hasData =
                 inode.attributes().isFile() && inode.attributes().inline().isInline();
-        return RequestResult.of(RequestResult.Effect.NONE, target)
+        return RequestResult.of(RequestResult.ReplyTiming.NONE, target)
                 .offering(hasData ? CapBits.FILE_CACHE | CapBits.FILE_READ : 0);
     }
 
@@ -86,7 +86,7 @@ final class LookupOps {
         long expected = request.message.path2().ino();
         ErrnoException.unless(expected == 0 || expected == parent.ino, Errno.ENOENT);
         return RequestResult.of(
-                RequestResult.Effect.NONE,
+                RequestResult.ReplyTiming.NONE,
                 new ResolvedPath(parent, inode.links().getFirst().name(), inode, InodeStat.HEAD));
     }
 

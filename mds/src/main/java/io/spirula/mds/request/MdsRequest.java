@@ -8,19 +8,19 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.Invariant;
-import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CapCompatibilityRules;
 import io.spirula.mds.caps.CapIssuer;
-import io.spirula.mds.caps.CapRules;
+import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.state.AncestorSearch;
 import io.spirula.mds.state.DamageTable;
 import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeMemoryCharge;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
-import io.spirula.mds.state.Subtree;
 import io.spirula.mds.state.SubtreeMap;
 import io.spirula.mds.state.WrongRankException;
 import java.time.Duration;
@@ -47,11 +47,11 @@ final class MdsRequest implements Runnable {
      */
     private static final Duration SNAPSHOT_SLACK = Duration.ofMinutes(5);
 
-    private record HeldInode(Inode inode, Inode.CapRestriction hold) {}
+    private record CapRestrictedInode(Inode inode, Inode.CapRestriction hold) {}
 
     final RequestServer server;
     final RankContext fs;
-    final CacheCoherence coherence;
+    final CoherenceServices coherence;
     final MdsSession session;
     final ClientRequest message;
     final CallerCredentials caller;
@@ -97,14 +97,14 @@ final class MdsRequest implements Runnable {
      */
     boolean crossesBorder;
 
-    private final List<HeldInode> held = new ArrayList<>(0);
+    private final List<CapRestrictedInode> held = new ArrayList<>(0);
     private final List<Inode> unsettled = new ArrayList<>(2);
     private Set<Inode> charged = Set.of();
-    private CapIssuer.@Nullable SnapshotFreeze frozen;
+    private CapIssuer.@Nullable DirectoryBeingSnapshotted frozen;
     private boolean hasDeadline;
 
     /**
-     * The value that {@link io.spirula.mds.state.FsNamespace#changeCount} has as long as the current run of this
+     * The value that {@link io.spirula.mds.state.NamespaceMutator#changeCount} has as long as the current run of this
      * request has changed nothing. A request must not change anything before it waits, and this value checks that.
      */
     private long expectedChangeCount;
@@ -167,7 +167,7 @@ final class MdsRequest implements Runnable {
         expectedChangeCount = fs.namespace().changeCount();
         try {
             RequestResult result = handler.apply(this);
-            boolean hasEffect = result != null && result.effect() != RequestResult.Effect.NONE;
+            boolean hasEffect = result != null && result.effect() != RequestResult.ReplyTiming.NONE;
             Invariant.check(
                     hasEffect == isChanging, "a request has an effect exactly if it has announced a change", this);
             return result;
@@ -220,7 +220,7 @@ final class MdsRequest implements Runnable {
     Inode use(Inode inode) {
         fs.subtrees().check(inode);
         home = home == null ? inode : home;
-        if (fs.subtrees().self != 0 && FsHookRunner.keepsEvents(inode)) {
+        if (fs.subtrees().self != 0 && FsChangeHookInvoker.keepsEvents(inode)) {
             requireRankZero();
         }
         return inode;
@@ -274,7 +274,7 @@ final class MdsRequest implements Runnable {
         }
     }
 
-    private void recall(Predicate<Subtree> which) {
+    private void recall(Predicate<ExportedSubtree> which) {
         crossesBorder = true;
         if (fs.subtrees().recall(which, cause())) {
             ErrnoException.unless(!isReplay(), Errno.EINVAL);
@@ -308,7 +308,7 @@ final class MdsRequest implements Runnable {
     /** Revokes the other clients' conflicting caps, so that the attributes in a getattr mask are up to date. */
     void readAttributes(Inode inode, int mask) {
         int file = (mask & (CapBits.FILE_SHARED | CapBits.FILE_READ)) != 0 ? CapBits.FILE_SHARED : 0;
-        acquire(inode, CapRules.conflicts(mask & CapBits.AUTH_SHARED | file), 0);
+        acquire(inode, CapCompatibilityRules.conflicts(mask & CapBits.AUTH_SHARED | file), 0);
         if (file != 0 && inode.needsRecovery()) {
             await(inode);
         }
@@ -336,8 +336,8 @@ final class MdsRequest implements Runnable {
             return true;
         }
         // A freeze asks once for each of its many inodes.
-        if (frozen != null || !held.contains(new HeldInode(inode, hold))) {
-            held.add(new HeldInode(inode, hold));
+        if (frozen != null || !held.contains(new CapRestrictedInode(inode, hold))) {
+            held.add(new CapRestrictedInode(inode, hold));
             inode.addHold(hold);
             charge(inode);
             independently(() -> coherence.caps().reevaluate(inode));
@@ -371,7 +371,7 @@ final class MdsRequest implements Runnable {
     /** Makes all clients flush what they have written below a directory, and stop writing until the request ends. */
     void freeze(Inode directory) {
         if (frozen == null) {
-            frozen = new CapIssuer.SnapshotFreeze(directory, directory.isSubvolume());
+            frozen = new CapIssuer.DirectoryBeingSnapshotted(directory, directory.isSubvolume());
             charge(directory);
             directory.pin();
             coherence.caps().freeze(frozen);
@@ -402,7 +402,7 @@ final class MdsRequest implements Runnable {
     }
 
     private void awaitHeld() {
-        for (HeldInode each : held) {
+        for (CapRestrictedInode each : held) {
             if (!CapIssuer.isClear(each.inode, each.hold) || each.inode.needsRecovery()) {
                 await(each.inode);
             }
@@ -429,8 +429,8 @@ final class MdsRequest implements Runnable {
      * without another wait or error.
      */
     void announce(ResolvedPath target, @Nullable ResolvedPath source) {
-        QuiesceCheck.await(this, target, source);
-        if (FsHookRunner.mayApply(target) || FsHookRunner.mayApply(source)) {
+        QuiesceRequestGate.await(this, target, source);
+        if (FsChangeHookInvoker.mayApply(target) || FsChangeHookInvoker.mayApply(source)) {
             server.hooks.announce(this, target, source);
         }
         isChanging = true;
@@ -444,7 +444,7 @@ final class MdsRequest implements Runnable {
 
     /** Releases the request's cap holds, memory charges and snapshot freeze. */
     void release() {
-        for (HeldInode each : held) {
+        for (CapRestrictedInode each : held) {
             each.inode.removeHold(each.hold);
             unsettled.add(each.inode);
         }

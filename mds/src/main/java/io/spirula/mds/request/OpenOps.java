@@ -8,7 +8,7 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.caps.CapRules;
+import io.spirula.mds.caps.CapCompatibilityRules;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
@@ -48,7 +48,7 @@ final class OpenOps {
 
         if (target.snapshot() != InodeStat.HEAD) {
             ErrnoException.unless(!writes, Errno.EROFS);
-            return RequestResult.of(RequestResult.Effect.NONE, described);
+            return RequestResult.of(RequestResult.ReplyTiming.NONE, described);
         }
 
         request.readAttributes(inode, args.mask());
@@ -61,7 +61,7 @@ final class OpenOps {
                 a.setOwner(owner);
             });
         }
-        return RequestResult.of(truncates ? RequestResult.Effect.FINAL : RequestResult.Effect.NONE, described)
+        return RequestResult.of(truncates ? RequestResult.ReplyTiming.FINAL : RequestResult.ReplyTiming.NONE, described)
                 .offering(want(request, inode, args))
                 .withExtra(own == 0 ? Bytes.EMPTY : new Encoder(8).u64(own).toBytes());
     }
@@ -73,13 +73,14 @@ final class OpenOps {
             return 0;
         }
         Cap cap = request.coherence.caps().capOf(request.session, inode);
-        cap.setWanted(cap.wanted() | CapRules.wantedFor(args));
+        cap.setWanted(cap.wanted() | CapCompatibilityRules.wantedFor(args));
         if (args.writes()) {
             cap.permitWrites(); // The file may have been moved since the client got the capability.
             cap.makeAuthoritative();
         }
         // With Ax a client changes the owner and the mode without asking.
-        boolean mayChown = args.writes() && request.session.access().ignoresUsers() && !FsHookRunner.watch(inode);
+        boolean mayChown =
+                args.writes() && request.session.access().ignoresUsers() && !FsChangeHookInvoker.watch(inode);
         return mayChown && !buffersEncryption(request.session) ? CapBits.AUTH_EXCL : 0;
     }
 

@@ -8,8 +8,8 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.DirStat;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.LeaseStat;
-import io.spirula.mds.caps.CacheCoherence;
-import io.spirula.mds.caps.SnapRealms;
+import io.spirula.mds.caps.CoherenceServices;
+import io.spirula.mds.caps.SnapRealmNotifier;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ExportPin;
 import io.spirula.mds.state.Inode;
@@ -25,7 +25,7 @@ final class ReplyBuilder {
     private static final int SHARED = PIN | ANY_SHARED;
 
     private final RankContext fs;
-    private final CacheCoherence coherence;
+    private final CoherenceServices coherence;
 
     /**
      * The inode version of the last reply. It rises with each inode that is sent, also across failovers, so that a
@@ -33,7 +33,7 @@ final class ReplyBuilder {
      */
     long version;
 
-    ReplyBuilder(RankContext fs, CacheCoherence coherence) {
+    ReplyBuilder(RankContext fs, CoherenceServices coherence) {
         this.fs = fs;
         this.coherence = coherence;
     }
@@ -46,7 +46,7 @@ final class ReplyBuilder {
         MdsSession session = request.session;
         Inode inode = target.inode();
         Cap held = inode == null ? null : session.capOn(inode.ino);
-        if (held != null && result.effect() != RequestResult.Effect.NONE) {
+        if (held != null && result.effect() != RequestResult.ReplyTiming.NONE) {
             held.makeAuthoritative(); // The client must take the attributes that it has changed.
         }
         session.dependOn(Math.max(fs.snapshots().changedIn(), fs.namespace().inheritanceChangedIn()));
@@ -58,7 +58,7 @@ final class ReplyBuilder {
                 safe,
                 !showsParent(session, target)
                         ? null
-                        : dentry(session, target, result.effect() != RequestResult.Effect.NONE),
+                        : dentry(session, target, result.effect() != RequestResult.ReplyTiming.NONE),
                 inode == null ? null : stat(session, inode, target.snapshot(), SHARED | result.offered()),
                 result.extra(),
                 coherence.realms().encodedTrace(session, inode != null ? inode : target.directory()));
@@ -153,7 +153,7 @@ final class ReplyBuilder {
                     cap.id,
                     cap.seq(),
                     migrateSeq,
-                    SnapRealms.of(inRealm),
+                    SnapRealmNotifier.of(inRealm),
                     cap.isAuthoritative());
         } else if (inode.at(snapshot) != null) {
             taken = fs.snapshots().get(snapshot);

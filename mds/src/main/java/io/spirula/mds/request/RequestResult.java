@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param created whether the request has created the inode
  */
 record RequestResult(
-        Effect effect, int errno, @Nullable ResolvedPath target, int offered, Bytes extra, boolean created) {
-    static final RequestResult EMPTY = of(Effect.NONE, null);
+        ReplyTiming effect, int errno, @Nullable ResolvedPath target, int offered, Bytes extra, boolean created) {
+    static final RequestResult EMPTY = of(ReplyTiming.NONE, null);
 
     /** The effect of a request, which decides when its reply may leave. */
-    enum Effect {
+    enum ReplyTiming {
         NONE,
         /** A change that the client can replay, so that an unsafe reply may be sent before it is journaled. */
         REPLAYABLE,
@@ -26,20 +26,20 @@ record RequestResult(
     }
 
     static RequestResult error(int errno) {
-        return new RequestResult(Effect.NONE, errno, null, 0, Bytes.EMPTY, false);
+        return new RequestResult(ReplyTiming.NONE, errno, null, 0, Bytes.EMPTY, false);
     }
 
     /** Returns an ENOENT result with the parent directory, so that the client may cache the negative dentry. */
     static RequestResult missing(ResolvedPath target) {
-        return new RequestResult(Effect.NONE, Errno.ENOENT, target, 0, Bytes.EMPTY, false);
+        return new RequestResult(ReplyTiming.NONE, Errno.ENOENT, target, 0, Bytes.EMPTY, false);
     }
 
-    static RequestResult of(Effect effect, @Nullable ResolvedPath target) {
+    static RequestResult of(ReplyTiming effect, @Nullable ResolvedPath target) {
         return new RequestResult(effect, 0, target, 0, Bytes.EMPTY, false);
     }
 
     static RequestResult read(Inode inode, long snapshot) {
-        return of(Effect.NONE, new ResolvedPath(null, Bytes.EMPTY, inode, snapshot));
+        return of(ReplyTiming.NONE, new ResolvedPath(null, Bytes.EMPTY, inode, snapshot));
     }
 
     RequestResult withExtra(Bytes bytes) {

@@ -1,6 +1,6 @@
 package io.spirula.mds.request;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
@@ -15,17 +15,17 @@ import io.spirula.common.metrics.Counter;
 import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.MessageSizes;
+import io.spirula.mds.state.MessageMemoryEstimator;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
-import io.spirula.mds.state.Subtree;
 import io.spirula.mds.state.SubtreeMap;
 import io.spirula.mds.state.WrongRankException;
 import java.time.Duration;
@@ -60,8 +60,8 @@ public final class RequestServer {
     private static final int MAX_FORWARDS = 12;
 
     final RankContext fs;
-    final CacheCoherence coherence;
-    final FsHookRunner hooks;
+    final CoherenceServices coherence;
+    final FsChangeHookInvoker hooks;
     final ReplyBuilder replies;
 
     private final Collection<MdsSession> sessions;
@@ -81,8 +81,8 @@ public final class RequestServer {
      */
     public RequestServer(
             RankContext fs,
-            CacheCoherence coherence,
-            FsHookRunner hooks,
+            CoherenceServices coherence,
+            FsChangeHookInvoker hooks,
             Collection<MdsSession> sessions,
             IntPredicate isHandingOverTo,
             PerfCounters counters) {
@@ -123,7 +123,7 @@ public final class RequestServer {
         } else if (session.beginRequest(message.tid())) {
             MdsRequest request = new MdsRequest(this, session, message, ended);
             request.createdBefore = created;
-            session.account.addRequestBytes(MessageSizes.of(message));
+            session.account.addRequestBytes(MessageMemoryEstimator.of(message));
             run(request);
         } else {
             ended.run();
@@ -134,17 +134,17 @@ public final class RequestServer {
      * Returns whether a request fits within its cephx key's limit of request bytes in flight. Unlock requests get a
      * higher limit, because they let other requests finish.
      */
-    private boolean admits(CephxKeyUsage account, ClientRequest message) {
-        boolean frees =
-                message.args() instanceof RequestArgs.Lock args && args.lock().type() == FileLock.UNLOCK;
+    private boolean admits(CephxKeyResourceUsage account, ClientRequest message) {
+        boolean frees = message.args() instanceof RequestArgs.FileLockArgs args
+                && args.lock().type() == FileLock.UNLOCK;
         long most = fs.settings().limits().requestBytesPerKey();
-        return account.requestBytes() + MessageSizes.of(message) <= (frees ? most * 9 / 8 : most);
+        return account.requestBytes() + MessageMemoryEstimator.of(message) <= (frees ? most * 9 / 8 : most);
     }
 
     private void forget(MdsRequest request) {
         waiting.remove(request);
         request.session.endRequest(request.message.tid());
-        request.session.account.addRequestBytes(-MessageSizes.of(request.message));
+        request.session.account.addRequestBytes(-MessageMemoryEstimator.of(request.message));
     }
 
     /**
@@ -205,7 +205,7 @@ public final class RequestServer {
             return;
         }
         SubtreeMap subtrees = fs.subtrees();
-        Subtree own = request.home == null ? null : subtrees.of(request.home);
+        ExportedSubtree own = request.home == null ? null : subtrees.of(request.home);
         boolean circles = subtrees.self == 0 && request.message.forwards() >= MAX_FORWARDS;
         boolean crosses = request.home != null || place.rank == WrongRankException.UNKNOWN || circles;
         request.release();
@@ -284,7 +284,7 @@ public final class RequestServer {
 
     void finish(MdsRequest request, RequestResult result) {
         if (LOG.isDebugEnabled()) {
-            LOG.debug("{} = {}", CommandCall.shown(request.toString()), -result.errno());
+            LOG.debug("{} = {}", CommandInvocation.shown(request.toString()), -result.errno());
         }
         MdsSession session = request.session;
         forget(request);
@@ -330,12 +330,12 @@ public final class RequestServer {
     private void reply(MdsRequest request, RequestResult result) {
         MdsSession session = request.session;
         boolean early = false;
-        if (result.effect() != RequestResult.Effect.NONE) {
+        if (result.effect() != RequestResult.ReplyTiming.NONE) {
             ResolvedPath target = result.target();
             session.completeRequest(
                     request.message.tid(), result.created() && target != null ? target.existing().ino : 0);
 
-            early = result.effect() == RequestResult.Effect.REPLAYABLE
+            early = result.effect() == RequestResult.ReplyTiming.REPLAYABLE
                     && fs.settings().earlyReply()
                     && !request.isReplay()
                     && !session.isHeldBack();

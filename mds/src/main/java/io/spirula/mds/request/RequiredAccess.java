@@ -173,13 +173,13 @@ enum RequiredAccess {
     }
 
     private static boolean mayLock(MdsRequest request) {
-        var args = (RequestArgs.Lock) request.message.args();
+        var args = (RequestArgs.FileLockArgs) request.message.args();
         Inode inode = request.target().existing();
         if (request.target().snapshot() != InodeStat.HEAD && !may(request, inode, READ)) {
             return false; // The locks are those of the current inode.
         }
         Cap cap = request.session.capOn(inode.ino);
-        return args.rule() != RequestArgs.Lock.FCNTL
+        return args.rule() != RequestArgs.FileLockArgs.FCNTL
                 || args.lock().type() != FileLock.EXCLUSIVE
                 || cap != null && cap.isWritable()
                 || may(request, inode, WRITE);

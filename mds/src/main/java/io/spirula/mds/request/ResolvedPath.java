@@ -72,7 +72,7 @@ record ResolvedPath(
             ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
             ErrnoException.unless(name.size() <= MAX_NAME_BYTES, Errno.ENAMETOOLONG);
             long step = directory.isReplica() && at.snapshot == HEAD
-                    ? request.fs.subtrees().step(new Inode.Link(directory.ino, name))
+                    ? request.fs.subtrees().step(new Inode.ParentDentry(directory.ino, name))
                     : 0;
             request.home = at.snapshot == HEAD ? earlier : request.home;
             if (step != 0) {
@@ -147,8 +147,8 @@ record ResolvedPath(
         return parent != null ? parent : existing();
     }
 
-    Inode.Link link() {
-        return new Inode.Link(directory().ino, name);
+    Inode.ParentDentry link() {
+        return new Inode.ParentDentry(directory().ino, name);
     }
 
     String path() {

@@ -53,7 +53,7 @@ final class SetattrOps {
             now.changed(request.time());
         });
         return RequestResult.of(
-                args.has(LENGTH) ? RequestResult.Effect.FINAL : RequestResult.Effect.REPLAYABLE,
+                args.has(LENGTH) ? RequestResult.ReplyTiming.FINAL : RequestResult.ReplyTiming.REPLAYABLE,
                 ResolvedPath.of(inode));
     }
 
@@ -114,8 +114,8 @@ final class SetattrOps {
     }
 
     /**
-     * Sets the size of a file, within {@link FsNamespace#update}. The data beyond the new size is removed before any
-     * client may write again.
+     * Sets the size of a file, within {@link io.spirula.mds.state.NamespaceMutator#update}. The data beyond the new
+     * size is removed before any client may write again.
      */
     static void resize(MdsRequest request, Inode inode, long size) {
         InodeAttributes now = inode.attributes();

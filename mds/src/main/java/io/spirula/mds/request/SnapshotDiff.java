@@ -31,7 +31,7 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
     /** A dentry key with its inode numbers in the older and the newer snapshot; 0 where the name does not exist. */
     private record ComparedDentry(Bytes key, long before, long after) {}
 
-    private record Difference(Inode inode, long snapshot) {}
+    private record ChangedInode(Inode inode, long snapshot) {}
 
     static RequestResult list(MdsRequest request) {
         var args = (RequestArgs.SnapshotDiff) request.message.args();
@@ -65,15 +65,15 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         int most = args.maxEntries() > 0 ? args.maxEntries() : Integer.MAX_VALUE;
         long budget = LookupOps.pageBudget(args);
         for (ComparedDentry name : readNames(all, compared)) {
-            List<Difference> differences = differences(name);
+            List<ChangedInode> differences = differences(name);
             Bytes text = Directory.nameOf(name.key);
-            for (Difference each : differences) {
+            for (ChangedInode each : differences) {
                 budget -= LookupOps.entryBytes(text, each.inode.atOrNow(each.snapshot));
             }
             if (!entries.isEmpty() && (budget < 0 || entries.size() + differences.size() > most)) {
                 break;
             }
-            for (Difference each : differences) {
+            for (ChangedInode each : differences) {
                 InodeStat stat = request.server.replies.entry(request.session, directory, each.inode, each.snapshot);
                 entries.add(new ReaddirPage.Entry(text, LeaseStat.NONE, stat));
             }
@@ -118,15 +118,15 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         return names;
     }
 
-    private List<Difference> differences(ComparedDentry name) {
+    private List<ChangedInode> differences(ComparedDentry name) {
         Inode before = find(name.before);
         Inode after = name.after == name.before ? before : find(name.after);
-        List<Difference> differences = new ArrayList<>(2);
+        List<ChangedInode> differences = new ArrayList<>(2);
         if (before != null && before != after) {
-            differences.add(new Difference(before, older));
+            differences.add(new ChangedInode(before, older));
         }
         if (after != null && (before != after || after.attributes().isDirectory() || isModified(after))) {
-            differences.add(new Difference(after, newer));
+            differences.add(new ChangedInode(after, newer));
         }
         return differences;
     }

@@ -111,7 +111,7 @@ final class SnapshotOps {
                 new Snapshot(id, directory.ino, name, request.time(), metadata, false, request.session.account.key),
                 request.time());
         request.coherence.realms().announceSnapshots(ClientSnap.CREATE);
-        return RequestResult.of(RequestResult.Effect.FINAL, new ResolvedPath(null, name, directory, id));
+        return RequestResult.of(RequestResult.ReplyTiming.FINAL, new ResolvedPath(null, name, directory, id));
     }
 
     private static long takenByKey(MdsRequest request) {
@@ -132,7 +132,7 @@ final class SnapshotOps {
         count(request, directory, -1);
         request.coherence.realms().announceSnapshots(ClientSnap.DESTROY);
         // libcephfs would take a directory in the reply for the removed inode, and cache its name as missing.
-        return RequestResult.of(RequestResult.Effect.FINAL, null);
+        return RequestResult.of(RequestResult.ReplyTiming.FINAL, null);
     }
 
     static RequestResult rename(MdsRequest request) {
@@ -151,7 +151,7 @@ final class SnapshotOps {
                         new Snapshot(
                                 old.id(), directory.ino, name, old.time(), old.metadata(), old.scattered(), old.key()),
                         request.time());
-        return RequestResult.of(RequestResult.Effect.FINAL, target);
+        return RequestResult.of(RequestResult.ReplyTiming.FINAL, target);
     }
 
     private static Inode directory(MdsRequest request) {

@@ -1,6 +1,6 @@
 package io.spirula.mds.request;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.cephfs.Quota;
 import io.spirula.common.types.Errno;
@@ -40,9 +40,9 @@ final class VirtualXattrs {
             "0",
             SUBVOLUME,
             "0",
-            FsHookRunner.EVENTS,
+            FsChangeHookInvoker.EVENTS,
             "0",
-            FsHookRunner.HOOKS,
+            FsChangeHookInvoker.HOOKS,
             "");
 
     /** The attributes of newer releases of Ceph whose features do not exist here. */
@@ -98,7 +98,7 @@ final class VirtualXattrs {
         String checked = value == null ? usual : checked(request, inode, name, value);
         if (name.startsWith(PIN)) {
             checkPin(request, inode, name, checked);
-        } else if (name.equals(FsHookRunner.EVENTS)) {
+        } else if (name.equals(FsChangeHookInvoker.EVENTS)) {
             request.requireRankZero(); // Files that are open already make events without any request.
         }
         SortedMap<String, String> policies = new TreeMap<>(inode.attributes().policies());
@@ -123,7 +123,7 @@ final class VirtualXattrs {
                 ErrnoException.unless(share >= 0 && share <= 1, Errno.EDOM);
                 yield share == 0 ? "0" : value;
             }
-            case FsHookRunner.HOOKS -> {
+            case FsChangeHookInvoker.HOOKS -> {
                 ErrnoException.unless(
                         value.length() < 1024 && request.server.hooks.areInstalled(value.strip()), Errno.EINVAL);
                 yield value.strip();
@@ -147,7 +147,7 @@ final class VirtualXattrs {
         String refusal = pins && name.endsWith(".random") ? "random pins are not supported" : null;
         for (Inode at = directory.parent(); at != null && pins; at = at.parent()) {
             if (ExportPin.fixedRank(at) > 0 && !(name.equals(PIN) && ExportPin.fixedRank(at) == number)) {
-                refusal = "pins do not nest, and " + CommandCall.shown(at.path()) + " has one";
+                refusal = "pins do not nest, and " + CommandInvocation.shown(at.path()) + " has one";
             }
         }
         if (refusal != null) {
@@ -157,7 +157,8 @@ final class VirtualXattrs {
                     .log(
                             request.session.account.key,
                             LOG::warn,
-                            () -> "cannot set " + name + " on " + CommandCall.shown(directory.path()) + ": " + why);
+                            () -> "cannot set " + name + " on " + CommandInvocation.shown(directory.path()) + ": "
+                                    + why);
             throw new ErrnoException(Errno.EOPNOTSUPP);
         }
         request.requireRankZero();
@@ -197,7 +198,7 @@ final class VirtualXattrs {
         request.announce(ResolvedPath.of(inode), null);
         request.fs.namespace().update(inode, null, mutation.andThen(now -> now.changed(request.time())));
         request.fs.namespace().changeInheritance();
-        return RequestResult.of(RequestResult.Effect.FINAL, ResolvedPath.of(inode));
+        return RequestResult.of(RequestResult.ReplyTiming.FINAL, ResolvedPath.of(inode));
     }
 
     /**

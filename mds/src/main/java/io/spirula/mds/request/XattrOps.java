@@ -75,7 +75,7 @@ final class XattrOps {
             now.changeXattrs(encoded);
             now.changed(request.time());
         });
-        return RequestResult.of(RequestResult.Effect.REPLAYABLE, ResolvedPath.of(inode));
+        return RequestResult.of(RequestResult.ReplyTiming.REPLAYABLE, ResolvedPath.of(inode));
     }
 
     /**

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The {@link CephxKeyUsage}s of all cephx keys, and the pool of memory that they share. */
+/** The {@link CephxKeyResourceUsage}s of all cephx keys, and the pool of memory that they share. */
 public final class CephxKeyUsageTable {
     final long poolBytes;
 
@@ -14,17 +14,17 @@ public final class CephxKeyUsageTable {
     /** The bytes other than inodes that all cephx keys are charged for, such as sessions and queued messages. */
     long otherBytes;
 
-    private final Map<String, CephxKeyUsage> byKey = new TreeMap<>();
+    private final Map<String, CephxKeyResourceUsage> byKey = new TreeMap<>();
 
     public CephxKeyUsageTable(MemoryLimits limits) {
         poolBytes = limits.poolBytes();
     }
 
-    public CephxKeyUsage of(String key) {
-        return byKey.computeIfAbsent(key, name -> new CephxKeyUsage(this, name));
+    public CephxKeyResourceUsage of(String key) {
+        return byKey.computeIfAbsent(key, name -> new CephxKeyResourceUsage(this, name));
     }
 
-    public Collection<CephxKeyUsage> all() {
+    public Collection<CephxKeyResourceUsage> all() {
         return byKey.values();
     }
 
@@ -47,7 +47,7 @@ public final class CephxKeyUsageTable {
 
     /** Refunds the messages that clients have acknowledged, and drops the accounts of idle cephx keys. */
     public void tick() {
-        byKey.values().forEach(CephxKeyUsage::tick);
-        byKey.values().removeIf(CephxKeyUsage::isIdle);
+        byKey.values().forEach(CephxKeyResourceUsage::tick);
+        byKey.values().removeIf(CephxKeyResourceUsage::isIdle);
     }
 }

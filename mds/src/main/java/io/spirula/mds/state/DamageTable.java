@@ -1,6 +1,6 @@
 package io.spirula.mds.state;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.monclient.ClusterLog;
 import java.util.Collections;
 import java.util.Locale;
@@ -28,7 +28,7 @@ public final class DamageTable {
     public void report(long ino, Kind kind, @Nullable String detail) {
         if (byInode.size() < MAX_ENTRIES && byInode.put(ino, kind) == null) {
             log.error("damaged " + kind.name().toLowerCase(Locale.ROOT) + " 0x" + Long.toHexString(ino) + ": "
-                    + CommandCall.shown(String.valueOf(detail)));
+                    + CommandInvocation.shown(String.valueOf(detail)));
         }
     }
 

@@ -24,13 +24,13 @@ public final class Directory {
      *
      * @param ino the current inode, or 0 if only snapshots have the name
      */
-    public record Entry(long ino, SnapshotHistory history) {
+    public record Entry(long ino, OldInodeOrDentryVersions history) {
         /** Returns the inode in a snapshot or in {@link InodeStat#HEAD}, or 0. */
         public long at(long snapshot) {
             if (snapshot == InodeStat.HEAD || snapshot >= history.first()) {
                 return ino;
             }
-            SnapshotHistory.Version old = history.at(snapshot);
+            OldInodeOrDentryVersions.OldInodeOrDentry old = history.at(snapshot);
             return old == null ? 0 : OmapTable.number(old.value());
         }
 
@@ -41,7 +41,8 @@ public final class Directory {
         }
 
         static Entry decode(Bytes record) {
-            return new Decoder(record).struct(1, (in, version) -> new Entry(in.u64(), SnapshotHistory.decode(in)));
+            return new Decoder(record)
+                    .struct(1, (in, version) -> new Entry(in.u64(), OldInodeOrDentryVersions.decode(in)));
         }
     }
 

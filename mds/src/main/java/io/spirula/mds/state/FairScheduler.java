@@ -51,7 +51,7 @@ public final class FairScheduler {
     private final long queueBytesMax;
     private final BooleanSupplier isJournalBehind;
     private boolean running;
-    private @Nullable CephxKeyUsage last;
+    private @Nullable CephxKeyResourceUsage last;
     private long lastAtNanos = Long.MIN_VALUE;
     private long contendedUntilNanos = Long.MIN_VALUE;
     private long spentBytes;
@@ -63,12 +63,12 @@ public final class FairScheduler {
     }
 
     /** Returns whether a new task of a cephx key would have to wait. */
-    public boolean isPaused(CephxKeyUsage account) {
+    public boolean isPaused(CephxKeyResourceUsage account) {
         return !account.queue.isIdle();
     }
 
     /** Returns whether the queued tasks of a cephx key exceed the memory limit of a queue. */
-    public boolean isFull(CephxKeyUsage account) {
+    public boolean isFull(CephxKeyResourceUsage account) {
         return account.queue.bytes > queueBytesMax;
     }
 
@@ -82,7 +82,7 @@ public final class FairScheduler {
      *
      * @param bytes the memory that the task takes while it is queued
      */
-    public void submit(CephxKeyUsage account, long bytes, Runnable work) {
+    public void submit(CephxKeyResourceUsage account, long bytes, Runnable work) {
         Queue queue = account.queue;
         if (running) {
             work.run();
@@ -108,13 +108,13 @@ public final class FairScheduler {
         return bytes -> queue.owedBytes += bytes;
     }
 
-    private void runNext(CephxKeyUsage account) {
+    private void runNext(CephxKeyResourceUsage account) {
         Task task = account.queue.tasks.removeFirst();
         account.queue.bytes -= task.bytes;
         run(account, task.work);
     }
 
-    private void run(CephxKeyUsage account, Runnable work) {
+    private void run(CephxKeyResourceUsage account, Runnable work) {
         long start = reactor.clock().nanoTime();
         if (account != last) {
             last = account;
@@ -132,7 +132,7 @@ public final class FairScheduler {
         bill(account, start, isContended() || isJournalBehind.getAsBoolean());
     }
 
-    private void bill(CephxKeyUsage account, long startNanos, boolean isScarce) {
+    private void bill(CephxKeyResourceUsage account, long startNanos, boolean isScarce) {
         Queue queue = account.queue;
         long now = reactor.clock().nanoTime();
         long price = TIME_FACTOR * Math.max(0, now - startNanos - CHEAP_NANOS)
@@ -148,7 +148,7 @@ public final class FairScheduler {
         }
     }
 
-    private void resume(CephxKeyUsage account) {
+    private void resume(CephxKeyResourceUsage account) {
         Queue queue = account.queue;
         queue.paused = false;
         queue.sliceNanos = 0;

@@ -46,8 +46,8 @@ public final class Inode implements Journal.Journalable {
     private static final OmapTable PURGE_QUEUE = OmapTable.of(OmapTable.Kind.PURGE_QUEUE);
 
     /** A directory entry that names the inode. */
-    public record Link(long directory, Bytes name) {
-        public Link {
+    public record ParentDentry(long directory, Bytes name) {
+        public ParentDentry {
             name = name.compact();
         }
     }
@@ -71,13 +71,13 @@ public final class Inode implements Journal.Journalable {
 
     // The fields of the stored record. FsNamespace and InodeCache keep the non-private ones consistent.
     private InodeAttributes attributes;
-    SnapshotHistory history;
-    List<Link> links = List.of();
+    OldInodeOrDentryVersions history;
+    List<ParentDentry> links = List.of();
 
     /** The last path of a deleted inode, for permissions. */
     String formerPath = "";
 
-    /** The id of the {@link Subtree} in which the inode was deleted, or 0. */
+    /** The id of the {@link ExportedSubtree} in which the inode was deleted, or 0. */
     long deletedIn;
 
     private List<ClientWriteRange> ranges = List.of();
@@ -126,11 +126,11 @@ public final class Inode implements Journal.Journalable {
     private boolean isBeingScrubbed;
     private boolean hasDataOperation;
     private long contendedUntilNanos = Long.MIN_VALUE;
-    private @Nullable CephxKeyUsage lastWriter;
+    private @Nullable CephxKeyResourceUsage lastWriter;
     private boolean stored;
     private boolean isInPurgeQueue;
 
-    Inode(long ino, InodeAttributes attributes, SnapshotHistory history) {
+    Inode(long ino, InodeAttributes attributes, OldInodeOrDentryVersions history) {
         this.ino = ino;
         this.attributes = attributes;
         attributes.makeReadOnly();
@@ -146,7 +146,7 @@ public final class Inode implements Journal.Journalable {
         return ((table + 1) << PER_TABLE_BITS) - 1;
     }
 
-    /** Returns the current attributes. {@link FsNamespace#update} changes them. */
+    /** Returns the current attributes. {@link NamespaceMutator#update} changes them. */
     public InodeAttributes attributes() {
         return attributes;
     }
@@ -171,7 +171,7 @@ public final class Inode implements Journal.Journalable {
     /**
      * Returns the inode's dentries. The first is the primary link, for paths and statistics. A deleted inode has none.
      */
-    public List<Link> links() {
+    public List<ParentDentry> links() {
         return links;
     }
 
@@ -371,11 +371,11 @@ public final class Inode implements Journal.Journalable {
      * Returns the usage record of the cephx key that last changed or wrote the inode. That key is charged for work on
      * the file's objects, such as a purge.
      */
-    public @Nullable CephxKeyUsage lastWriter() {
+    public @Nullable CephxKeyResourceUsage lastWriter() {
         return lastWriter;
     }
 
-    public void setLastWriter(CephxKeyUsage account) {
+    public void setLastWriter(CephxKeyResourceUsage account) {
         lastWriter = account;
     }
 
@@ -494,7 +494,7 @@ public final class Inode implements Journal.Journalable {
         if (snapshot == InodeStat.HEAD || snapshot >= history.first()) {
             return attributes;
         }
-        SnapshotHistory.Version old = history.at(snapshot);
+        OldInodeOrDentryVersions.OldInodeOrDentry old = history.at(snapshot);
         return old == null ? null : InodeAttributes.decode(old);
     }
 
@@ -614,8 +614,8 @@ public final class Inode implements Journal.Journalable {
      */
     public static Inode decode(long ino, Bytes record) {
         return new Decoder(record).struct(4, (in, version) -> {
-            Inode inode = new Inode(ino, InodeAttributes.decode(in), SnapshotHistory.decode(in));
-            inode.links = in.list(12, d -> new Link(d.u64(), d.name()));
+            Inode inode = new Inode(ino, InodeAttributes.decode(in), OldInodeOrDentryVersions.decode(in));
+            inode.links = in.list(12, d -> new ParentDentry(d.u64(), d.name()));
             inode.formerPath = EscapedUtf8.decode(in.bytes());
             inode.ranges = in.list(16, d -> new ClientWriteRange(d.u64(), d.u64()));
             inode.truncateFrom = in.u64();

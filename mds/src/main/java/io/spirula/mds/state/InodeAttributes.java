@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.cephfs.FileLayout;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.ModeAndOwner;
@@ -19,14 +19,14 @@ import java.util.function.Consumer;
 
 /**
  * The part of an inode that snapshots preserve. Once the attributes belong to an inode, their setters may be called
- * only within {@link FsNamespace#update}, so that no change misses the snapshots, the statistics or the journal.
+ * only within {@link NamespaceMutator#update}, so that no change misses the snapshots, the statistics or the journal.
  */
 public final class InodeAttributes {
     public static final Bytes NO_XATTRS = Bytes.zeros(4);
 
     private ModeAndOwner owner;
     private FileTimes times;
-    private FileSize size = FileSize.EMPTY;
+    private FileSizeAndTruncation size = FileSizeAndTruncation.EMPTY;
     private FileLayout layout = FileLayout.NONE;
     private int rdev;
     private int linkCount = 1;
@@ -71,11 +71,11 @@ public final class InodeAttributes {
         this.times = times;
     }
 
-    public FileSize size() {
+    public FileSizeAndTruncation size() {
         return size;
     }
 
-    public void setSize(FileSize size) {
+    public void setSize(FileSizeAndTruncation size) {
         checkWritable();
         this.size = size;
     }
@@ -235,7 +235,7 @@ public final class InodeAttributes {
     }
 
     /**
-     * Replaces the recursive statistics (rstat) directly, without {@link FsNamespace#update}. Used to propagate a
+     * Replaces the recursive statistics (rstat) directly, without {@link NamespaceMutator#update}. Used to propagate a
      * change to the ancestors of the changed inode.
      */
     void replaceTree(RecursiveStats sum) {
@@ -280,7 +280,7 @@ public final class InodeAttributes {
         return out.toBytes().compact();
     }
 
-    static InodeAttributes decode(SnapshotHistory.Version version) {
+    static InodeAttributes decode(OldInodeOrDentryVersions.OldInodeOrDentry version) {
         InodeAttributes a = decode(new Decoder(version.value()));
         if (!version.bulk().isEmpty()) {
             Decoder in = new Decoder(version.bulk());
@@ -325,7 +325,7 @@ public final class InodeAttributes {
             InodeAttributes a = new InodeAttributes(
                     new ModeAndOwner(in.i32(), in.i32(), in.i32()),
                     new FileTimes(in.time(), in.time(), in.time(), in.time(), in.i32()));
-            a.size = new FileSize(in.u64(), in.u64(), in.i32());
+            a.size = new FileSizeAndTruncation(in.u64(), in.u64(), in.i32());
             a.layout = in.get(FileLayout.CODEC);
             a.rdev = in.i32();
             a.linkCount = in.i32();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class InodeMemoryCharge {
     private static final int CAP_BYTES = 200;
 
-    private final CephxKeyUsage account;
+    private final CephxKeyResourceUsage account;
     private @Nullable InodeMemoryCharge next;
 
     /**
@@ -21,7 +21,7 @@ public final class InodeMemoryCharge {
      */
     private int references;
 
-    private InodeMemoryCharge(CephxKeyUsage account, @Nullable InodeMemoryCharge next) {
+    private InodeMemoryCharge(CephxKeyResourceUsage account, @Nullable InodeMemoryCharge next) {
         this.account = account;
         this.next = next;
     }
@@ -54,7 +54,7 @@ public final class InodeMemoryCharge {
         return inode.charges != null && inode.charges.next != null;
     }
 
-    public static void retain(CephxKeyUsage account, @Nullable Inode inode) {
+    public static void retain(CephxKeyResourceUsage account, @Nullable Inode inode) {
         for (Inode at = inode; at != null; at = at.parent()) {
             InodeMemoryCharge charge = at.charges;
             while (charge != null && charge.account != account) {
@@ -71,7 +71,7 @@ public final class InodeMemoryCharge {
         }
     }
 
-    public static void release(CephxKeyUsage account, @Nullable Inode inode) {
+    public static void release(CephxKeyResourceUsage account, @Nullable Inode inode) {
         for (Inode at = inode; at != null; at = at.parent()) {
             InodeMemoryCharge previous = null;
             InodeMemoryCharge charge = requireNonNull(at.charges);

@@ -2,7 +2,7 @@ package io.spirula.mds.state;
 
 import static java.util.Objects.requireNonNull;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -59,7 +59,7 @@ public final class MdsSession implements Journal.Journalable {
     private record QueuedMessage(long batch, Message message) {}
 
     public final long id;
-    public final CephxKeyUsage account;
+    public final CephxKeyResourceUsage account;
     public final EntityAddr address;
     final PreallocatedInodes numbers = new PreallocatedInodes();
 
@@ -107,7 +107,7 @@ public final class MdsSession implements Journal.Journalable {
         this.id = id;
         this.address = address;
         this.metadata = new TreeMap<>(metadata);
-        metadataBytes = MessageSizes.of(metadata);
+        metadataBytes = MessageMemoryEstimator.of(metadata);
         account = fs.accounts().of(metadata.getOrDefault(ENTITY, ""));
         account.sessions.add(this);
     }
@@ -390,7 +390,7 @@ public final class MdsSession implements Journal.Journalable {
     }
 
     /** Sends a message that refers to another rank, preceded by the current MDS map if the client lacks it. */
-    public void sendAfterMap(ClusterServices cluster, Message message) {
+    public void sendAfterMap(RankClusterAccess cluster, Message message) {
         if (mdsMapEpoch != cluster.mdsMap().epoch()) {
             mdsMapEpoch = cluster.mdsMap().epoch();
             send(MdsMapMessage.of(cluster.osdMap().fsid(), cluster.mdsMap().forClients()));
@@ -429,12 +429,12 @@ public final class MdsSession implements Journal.Journalable {
 
     private void enqueue(Deque<QueuedMessage> queue, long batch, Message message) {
         queue.add(new QueuedMessage(batch, message));
-        account.charge(MessageSizes.of(message));
+        account.charge(MessageMemoryEstimator.of(message));
     }
 
     private Message dequeue(Deque<QueuedMessage> queue) {
         Message message = queue.removeFirst().message;
-        account.charge(-MessageSizes.of(message));
+        account.charge(-MessageMemoryEstimator.of(message));
         return message;
     }
 
@@ -496,6 +496,6 @@ public final class MdsSession implements Journal.Journalable {
     public String toString() {
         String user = account.key.substring(account.key.indexOf('.') + 1);
         String host = metadata.getOrDefault("hostname", "client") + (user.equals("admin") ? "" : ":" + user);
-        return CommandCall.shown(host) + " (" + id + ")";
+        return CommandInvocation.shown(host) + " (" + id + ")";
     }
 }

@@ -9,7 +9,7 @@ public record MemoryLimits(long heapBytes) {
         heapBytes = Math.min(heapBytes, 1L << 40);
     }
 
-    /** Returns the memory for the cache and for the {@link CephxKeyUsage}s of all keys. */
+    /** Returns the memory for the cache and for the {@link CephxKeyResourceUsage}s of all keys. */
     public long poolBytes() {
         return heapBytes / 3;
     }

@@ -30,24 +30,24 @@ public final class MetadataFetcher {
     /** The fair scheduler charges a read this many times less than a write of the same size. */
     private static final int DISCOUNT = 8;
 
-    private record Read(long bytes, Consumer<Runnable> start) {}
+    private record QueuedMetadataRead(long bytes, Consumer<Runnable> start) {}
 
     private static final class ReadQueue {
-        private final Deque<Read> waiting = new ArrayDeque<>();
+        private final Deque<QueuedMetadataRead> waiting = new ArrayDeque<>();
         private long freeBytes;
 
         ReadQueue(long bytes) {
             freeBytes = bytes;
         }
 
-        void add(Read read) {
+        void add(QueuedMetadataRead read) {
             waiting.add(read);
             pump();
         }
 
         private void pump() {
             while (freeBytes > 0 && !waiting.isEmpty()) {
-                Read read = waiting.removeFirst();
+                QueuedMetadataRead read = waiting.removeFirst();
                 freeBytes -= read.bytes;
                 read.start.accept(() -> {
                     freeBytes += read.bytes;
@@ -121,7 +121,7 @@ public final class MetadataFetcher {
         int width = (int) Math.max(1, BATCH_BYTES / bound);
         for (int from = 0; from < keys.size(); from += width) {
             List<Bytes> batch = keys.subList(from, Math.min(keys.size(), from + width));
-            lane.add(new Read(
+            lane.add(new QueuedMetadataRead(
                     bound * batch.size(),
                     done -> tables.read(table, batch, records -> {
                         done.run();
@@ -142,7 +142,7 @@ public final class MetadataFetcher {
         long bytes = ORDINARY_RECORD_BYTES + directory.entryBytes();
         scheduler.spend(bytes / DISCOUNT);
         ReadQueue lane = bytes > BATCH_BYTES ? largeDirectories : ordinary;
-        lane.add(new Read(
+        lane.add(new QueuedMetadataRead(
                 bytes,
                 done -> tables.readAll(Directory.tableOf(directory.ino), records -> {
                     done.run();

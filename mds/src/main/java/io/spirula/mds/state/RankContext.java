@@ -11,7 +11,7 @@ import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.mds.store.Journal;
-import io.spirula.mds.store.MetadataPool;
+import io.spirula.mds.store.MetadataPoolIo;
 import io.spirula.mds.store.OmapTableReader;
 import io.spirula.mds.store.RadosIo;
 import java.time.Instant;
@@ -20,13 +20,13 @@ import java.time.Instant;
 public record RankContext(
         MdsSettings settings,
         Reactor reactor,
-        ClusterServices cluster,
+        RankClusterAccess cluster,
         RadosIo pools,
         long poolId,
         Journal journal,
         OmapTableReader tables,
         InodeCache cache,
-        FsNamespace namespace,
+        NamespaceMutator namespace,
         SnapshotTable snapshots,
         InodeAllocator numbers,
         DamageTable damage,
@@ -43,7 +43,8 @@ public record RankContext(
         return pool != null && pool.has(PoolFlag.FULL);
     }
 
-    public static RankContext of(MdsSettings settings, Reactor reactor, ClusterServices cluster, MetadataPool pool) {
+    public static RankContext of(
+            MdsSettings settings, Reactor reactor, RankClusterAccess cluster, MetadataPoolIo pool) {
         var journal = new Journal(reactor, pool, settings.segmentBytes());
         var tables = new OmapTableReader(pool, journal);
         var damage = new DamageTable(cluster.log());
@@ -62,7 +63,7 @@ public record RankContext(
                 journal,
                 tables,
                 cache,
-                new FsNamespace(journal, cache, snapshots, subtrees, scheduler),
+                new NamespaceMutator(journal, cache, snapshots, subtrees, scheduler),
                 snapshots,
                 new InodeAllocator(journal),
                 damage,

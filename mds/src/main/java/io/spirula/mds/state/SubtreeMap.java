@@ -1,6 +1,6 @@
 package io.spirula.mds.state;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.mds.store.Journal;
@@ -40,8 +40,8 @@ public final class SubtreeMap {
 
     private final Reactor reactor;
     private final Journal journal;
-    private final SortedMap<Long, Subtree> byId = new TreeMap<>();
-    private final Map<Long, Subtree> byRoot = new HashMap<>();
+    private final SortedMap<Long, ExportedSubtree> byId = new TreeMap<>();
+    private final Map<Long, ExportedSubtree> byRoot = new HashMap<>();
 
     /**
      * The inode numbers of the directories above the subtrees. {@link #steps} has their dentries that lead to the
@@ -49,7 +49,7 @@ public final class SubtreeMap {
      */
     private final Set<Long> ancestors = new HashSet<>();
 
-    private final Map<Inode.Link, Long> steps = new HashMap<>();
+    private final Map<Inode.ParentDentry, Long> steps = new HashMap<>();
     private final List<Runnable> waiters = new ArrayList<>();
     private Runnable whenRecalled = () -> {};
     private boolean anyMoving;
@@ -64,11 +64,11 @@ public final class SubtreeMap {
 
     public void load(Map<Bytes, Bytes> records) {
         clock = OmapTable.number(records.getOrDefault(CLOCK, OmapTable.key(0)));
-        List<Subtree> stored = records.entrySet().stream()
+        List<ExportedSubtree> stored = records.entrySet().stream()
                 .filter(record -> record.getKey().startsWith(SUBTREE))
-                .map(record -> Subtree.CODEC.fromBytes(record.getValue()))
+                .map(record -> ExportedSubtree.CODEC.fromBytes(record.getValue()))
                 .toList();
-        put(stored, self == 0 ? Subtree.MigrationState.AWAY : Subtree.MigrationState.HERE);
+        put(stored, self == 0 ? ExportedSubtree.MigrationState.AWAY : ExportedSubtree.MigrationState.HERE);
     }
 
     /**
@@ -86,17 +86,17 @@ public final class SubtreeMap {
         return clock;
     }
 
-    public Collection<Subtree> all() {
+    public Collection<ExportedSubtree> all() {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    public @Nullable Subtree get(long id) {
+    public @Nullable ExportedSubtree get(long id) {
         return byId.get(id);
     }
 
     /** Adds subtrees in memory, or changes their phase. */
-    public void put(List<Subtree> changed, Subtree.MigrationState phase) {
-        for (Subtree subtree : changed) {
+    public void put(List<ExportedSubtree> changed, ExportedSubtree.MigrationState phase) {
+        for (ExportedSubtree subtree : changed) {
             subtree.phase = phase;
             byId.put(subtree.id, subtree);
         }
@@ -104,7 +104,7 @@ public final class SubtreeMap {
     }
 
     /** Removes subtrees from memory. */
-    public void remove(List<Subtree> ended) {
+    public void remove(List<ExportedSubtree> ended) {
         ended.forEach(subtree -> byId.remove(subtree.id));
         index();
     }
@@ -114,11 +114,11 @@ public final class SubtreeMap {
         ancestors.clear();
         steps.clear();
         anyMoving = false;
-        for (Subtree subtree : byId.values()) {
+        for (ExportedSubtree subtree : byId.values()) {
             byRoot.put(subtree.root, subtree);
             anyMoving |= subtree.isMoving();
             long child = subtree.root;
-            for (Inode.Link link : subtree.path()) {
+            for (Inode.ParentDentry link : subtree.path()) {
                 steps.put(link, child);
                 child = link.directory();
                 ancestors.add(child);
@@ -127,15 +127,15 @@ public final class SubtreeMap {
         wake();
     }
 
-    public void store(Subtree subtree) {
-        journal.put(table, keyOf(subtree), Subtree.CODEC.toBytes(subtree));
+    public void store(ExportedSubtree subtree) {
+        journal.put(table, keyOf(subtree), ExportedSubtree.CODEC.toBytes(subtree));
     }
 
-    public void erase(Subtree subtree) {
+    public void erase(ExportedSubtree subtree) {
         journal.remove(table, keyOf(subtree));
     }
 
-    private static Bytes keyOf(Subtree subtree) {
+    private static Bytes keyOf(ExportedSubtree subtree) {
         return Bytes.concat(List.of(SUBTREE, OmapTable.key(subtree.id)));
     }
 
@@ -156,18 +156,18 @@ public final class SubtreeMap {
     /**
      * Marks the matching subtrees for their return to rank 0, and logs the cause. Returns whether any subtree matches.
      */
-    public boolean recall(Predicate<Subtree> which, String cause) {
-        List<Subtree> chosen = byId.values().stream().filter(which).toList();
-        List<Subtree> added =
+    public boolean recall(Predicate<ExportedSubtree> which, String cause) {
+        List<ExportedSubtree> chosen = byId.values().stream().filter(which).toList();
+        List<ExportedSubtree> added =
                 chosen.stream().filter(subtree -> !subtree.isRecalled()).toList();
         if (!added.isEmpty()) {
             String others = added.size() == 1 ? "" : " and " + (added.size() - 1) + " more";
             LOG.info(
                     "returning the subtree {}{} to rank 0, for {}",
-                    CommandCall.shown(added.getFirst().pathText()),
+                    CommandInvocation.shown(added.getFirst().pathText()),
                     others,
                     cause);
-            added.forEach(Subtree::markRecalled);
+            added.forEach(ExportedSubtree::markRecalled);
             reactor.execute(whenRecalled);
         }
         return !chosen.isEmpty();
@@ -188,7 +188,7 @@ public final class SubtreeMap {
     }
 
     public boolean isMoving(Inode inode) {
-        Subtree subtree = anyMoving ? of(inode) : null;
+        ExportedSubtree subtree = anyMoving ? of(inode) : null;
         return subtree != null && subtree.isMoving();
     }
 
@@ -199,17 +199,17 @@ public final class SubtreeMap {
      */
     public void check(Inode inode) {
         if (!serves(inode)) {
-            Subtree subtree = of(inode);
+            ExportedSubtree subtree = of(inode);
             throw subtree == null ? WrongRankException.rankZero() : redirectFor(subtree);
         }
     }
 
-    private WrongRankException redirectFor(Subtree subtree) {
+    private WrongRankException redirectFor(ExportedSubtree subtree) {
         return new WrongRankException(subtree.isMoving() ? self : subtree.rank, subtree.id);
     }
 
     /** Returns the subtree of a cached inode, or null if it lies in none that this rank knows. */
-    public @Nullable Subtree of(Inode inode) {
+    public @Nullable ExportedSubtree of(Inode inode) {
         Inode at = inode;
         while (at.parent() != null && !isRoot(at.ino)) {
             at = at.parent();
@@ -227,7 +227,7 @@ public final class SubtreeMap {
     }
 
     /** Returns the inode of a dentry on the path to a subtree's root, or 0 for any other dentry. */
-    public long step(Inode.Link entry) {
+    public long step(Inode.ParentDentry entry) {
         return steps.getOrDefault(entry, 0L);
     }
 
@@ -236,8 +236,10 @@ public final class SubtreeMap {
      * ancestor of an imported one.
      */
     public boolean keepsReplicaOf(long ino) {
-        Subtree subtree = byRoot.get(ino);
-        return self == 0 ? subtree != null && subtree.phase == Subtree.MigrationState.AWAY : ancestors.contains(ino);
+        ExportedSubtree subtree = byRoot.get(ino);
+        return self == 0
+                ? subtree != null && subtree.phase == ExportedSubtree.MigrationState.AWAY
+                : ancestors.contains(ino);
     }
 
     /**
@@ -250,8 +252,8 @@ public final class SubtreeMap {
             boolean own = parent == null ? byId.containsKey(inode.deletedIn) : !parent.isReplica() || isRoot(inode.ino);
             return own || keepsReplicaOf(inode.ino) ? null : WrongRankException.rankZero();
         }
-        Subtree subtree = parent == null ? byId.get(inode.deletedIn) : byRoot.get(parent.ino);
-        return subtree != null && subtree.phase == Subtree.MigrationState.AWAY ? redirectFor(subtree) : null;
+        ExportedSubtree subtree = parent == null ? byId.get(inode.deletedIn) : byRoot.get(parent.ino);
+        return subtree != null && subtree.phase == ExportedSubtree.MigrationState.AWAY ? redirectFor(subtree) : null;
     }
 
     /**
@@ -267,7 +269,8 @@ public final class SubtreeMap {
         } else if (self != 0) {
             return WrongRankException.rankZero();
         }
-        boolean works = all().stream().anyMatch(s -> s.rank == creator && s.phase == Subtree.MigrationState.AWAY);
+        boolean works =
+                all().stream().anyMatch(s -> s.rank == creator && s.phase == ExportedSubtree.MigrationState.AWAY);
         return works ? new WrongRankException(creator, 0) : null;
     }
 

@@ -31,7 +31,7 @@ public final class WrongRankException extends RuntimeException {
     }
 
     /** Returns whether the inode that caused this exception may lie in a subtree. */
-    public boolean mayBeIn(Subtree candidate) {
+    public boolean mayBeIn(ExportedSubtree candidate) {
         return subtree != 0 ? candidate.id == subtree : rank == UNKNOWN || candidate.rank == rank;
     }
 }

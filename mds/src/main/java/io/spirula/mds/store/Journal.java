@@ -35,7 +35,7 @@ public final class Journal {
     }
 
     private final Reactor reactor;
-    private final MetadataPool pool;
+    private final MetadataPoolIo pool;
     private final long segmentBytes;
 
     /** The segments whose changes have not been checkpointed to the omap tables yet. The last one is being written. */
@@ -64,7 +64,7 @@ public final class Journal {
     private boolean rolling;
     private boolean checkpointing;
 
-    public Journal(Reactor reactor, MetadataPool pool, long segmentBytes) {
+    public Journal(Reactor reactor, MetadataPoolIo pool, long segmentBytes) {
         this.reactor = reactor;
         this.pool = pool;
         this.segmentBytes = segmentBytes;
@@ -80,7 +80,7 @@ public final class Journal {
      * missing, the new one points to the oldest surviving segment.
      */
     public void create(Runnable then) {
-        pool.read(pool.head(), ObjectOps.readFrom(0), head -> {
+        pool.read(pool.head(), RadosOpFactory.readFrom(0), head -> {
             if (head.isEmpty()) {
                 pool.numbers(pool.journalPrefix(), found -> pool.writeHead(found.isEmpty() ? 1 : found.first(), then));
             } else {
@@ -122,7 +122,7 @@ public final class Journal {
 
     private void readOn(Runnable then) {
         JournalSegment last = segments.getLast();
-        pool.read(pool.segment(last.number), ObjectOps.readFrom(last.lengthBytes), batches -> {
+        pool.read(pool.segment(last.number), RadosOpFactory.readFrom(last.lengthBytes), batches -> {
             if (last.replay(batches, split)) {
                 segments.add(new JournalSegment(last.number + 1));
                 readOn(then);
@@ -135,7 +135,7 @@ public final class Journal {
     /** Becomes the writer of a journal that was read to its end after the previous writer was fenced. */
     public void takeOver(Runnable then) {
         long last = segments.getLast().number;
-        pool.read(pool.segment(last + 1), ObjectOps.STAT, found -> {
+        pool.read(pool.segment(last + 1), RadosOpFactory.STAT, found -> {
             if (!found.isEmpty()) {
                 throw new MalformedInput("it follows " + pool.segment(last) + ", which is missing or too short");
             }
@@ -144,7 +144,7 @@ public final class Journal {
             incomplete = last;
             split.forget();
             // The previous writer may have stopped between moving the head and removing the segment.
-            pool.write(pool.segment(segments.getFirst().number - 1), List.of(ObjectOps.DELETE), this::checkpoint);
+            pool.write(pool.segment(segments.getFirst().number - 1), List.of(RadosOpFactory.DELETE), this::checkpoint);
             then.run();
         });
     }
@@ -305,7 +305,7 @@ public final class Journal {
         JournalSegment segment = segments.getLast();
         boolean isLast = rolling || segment.lengthBytes + part.size() >= segmentBytes;
         Bytes batch = JournalSegment.batch(part, position, isLast);
-        ObjectOp append = ObjectOps.write(segment.lengthBytes, batch);
+        ObjectOp append = RadosOpFactory.write(segment.lengthBytes, batch);
         segment.lengthBytes += batch.size();
         if (isLast) {
             segments.add(new JournalSegment(segment.number + 1));

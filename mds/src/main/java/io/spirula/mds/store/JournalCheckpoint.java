@@ -25,8 +25,8 @@ final class JournalCheckpoint {
      *
      * @param writeBytes the maximum size of one OSD write, which only a single value may exceed
      */
-    static void run(MetadataPool pool, JournalSegment segment, long writeBytes, Runnable then) {
-        Runnable delete = () -> pool.write(pool.segment(segment.number), List.of(ObjectOps.DELETE), then);
+    static void run(MetadataPoolIo pool, JournalSegment segment, long writeBytes, Runnable then) {
+        Runnable delete = () -> pool.write(pool.segment(segment.number), List.of(RadosOpFactory.DELETE), then);
         AsyncForEach.run(
                 MAX_WRITES_IN_FLIGHT,
                 segment.tables.entrySet().iterator(),
@@ -35,18 +35,18 @@ final class JournalCheckpoint {
     }
 
     private static void write(
-            MetadataPool pool, String object, JournalSegment.TableChanges changes, long writeBytes, Runnable then) {
+            MetadataPoolIo pool, String object, JournalSegment.TableChanges changes, long writeBytes, Runnable then) {
         List<List<ObjectOp>> writes = new ArrayList<>();
         if (changes.dropped) {
-            writes.add(List.of(ObjectOps.DELETE));
+            writes.add(List.of(RadosOpFactory.DELETE));
         }
         Map<Bytes, Bytes> set = new TreeMap<>();
         List<Bytes> removed = new ArrayList<>();
         Runnable endWrite = () -> {
             if (!set.isEmpty()) {
-                writes.add(List.of(ObjectOps.set(set), ObjectOps.remove(removed)));
+                writes.add(List.of(RadosOpFactory.set(set), RadosOpFactory.remove(removed)));
             } else if (!removed.isEmpty() && !changes.dropped) {
-                writes.add(List.of(ObjectOps.remove(removed)));
+                writes.add(List.of(RadosOpFactory.remove(removed)));
             }
             set.clear();
             removed.clear();

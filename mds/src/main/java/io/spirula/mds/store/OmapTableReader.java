@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * Reads omap tables from the metadata pool, and applies the journal's changes that are not checkpointed yet. A read
  * returns the state at its start, or a newer one of each key. Callbacks run in a later task.
  */
-public record OmapTableReader(MetadataPool pool, Journal journal) {
+public record OmapTableReader(MetadataPoolIo pool, Journal journal) {
     private static final int PAGE = 1024;
 
     /**
@@ -49,7 +49,7 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
      * further pages follow, and otherwise {@code last}.
      */
     private void readPage(OmapTable table, Bytes after, Map<Bytes, Bytes> entries, Runnable more, Runnable last) {
-        pool.read(table.objectName(), ObjectOps.page(after, PAGE), output -> {
+        pool.read(table.objectName(), RadosOpFactory.page(after, PAGE), output -> {
             Decoder in = new Decoder(output);
             if (in.hasRemaining()) {
                 entries.putAll(in.map(Decoder::name, Decoder::name));
@@ -91,7 +91,7 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
                 .forEach(changes -> keys.stream()
                         .filter(key -> changes.dropped || changes.values.containsKey(key))
                         .forEach(key -> newer.values.put(key, changes.values.get(key))));
-        pool.read(table.objectName(), ObjectOps.values(keys), output -> {
+        pool.read(table.objectName(), RadosOpFactory.values(keys), output -> {
             Map<Bytes, Bytes> entries =
                     output.isEmpty() ? new LinkedHashMap<>() : new Decoder(output).map(Decoder::name, Decoder::name);
             newer.applyTo(entries);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.CephxKeyUsageTable;
 import io.spirula.mds.state.MemoryLimits;
 import java.util.ArrayList;
@@ -13,11 +13,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FileLocksTest {
-    private static final int FCNTL = RequestArgs.Lock.FCNTL;
+    private static final int FCNTL = RequestArgs.FileLockArgs.FCNTL;
     private static final int EDEADLK = 35;
     private static final int ENOLCK = 37;
 
-    private final CephxKeyUsage account = new CephxKeyUsageTable(new MemoryLimits(1 << 30)).of("client.a");
+    private final CephxKeyResourceUsage account = new CephxKeyUsageTable(new MemoryLimits(1 << 30)).of("client.a");
     private final FileLocks locks = new FileLocks(100_000, client -> account);
     private final List<Integer> answers = new ArrayList<>();
 

@@ -167,7 +167,8 @@ class PurgeQueueTest {
                 requireNonNull(fs.pools.object(DATA_POOL, object(ino, 0)).xattrs.get(Bytes.of(Backtrace.ATTRIBUTE)));
         assertThat(requireNonNull(Backtrace.decode(ino, stored)).links())
                 .containsExactly(
-                        new Inode.Link(directory, Bytes.of("g")), new Inode.Link(FilePath.ROOT_INO, Bytes.of("d")));
+                        new Inode.ParentDentry(directory, Bytes.of("g")),
+                        new Inode.ParentDentry(FilePath.ROOT_INO, Bytes.of("d")));
     }
 
     private void unlink(String path) {

@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.mds.harness.TestFileSystem;
-import io.spirula.mds.state.FsNamespace;
+import io.spirula.mds.state.NamespaceMutator;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +48,6 @@ class SnapshotPurgeTest {
     }
 
     private Map<Bytes, Bytes> retained() {
-        return fs.pools.object(TestFileSystem.METADATA_POOL, FsNamespace.RETAINED.objectName()).omap;
+        return fs.pools.object(TestFileSystem.METADATA_POOL, NamespaceMutator.RETAINED.objectName()).omap;
     }
 }

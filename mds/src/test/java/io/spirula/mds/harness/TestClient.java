@@ -17,7 +17,7 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.InodeStat;
@@ -185,7 +185,7 @@ public final class TestClient {
                 1,
                 0,
                 Bytes.EMPTY,
-                new FileSize(bytes, 0, 0),
+                new FileSizeAndTruncation(bytes, 0, 0),
                 FileTimes.at(Instant.EPOCH),
                 FileLayout.NONE,
                 InlineData.OMITTED,

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.auth.AuthCaps;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MdsCaps;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
@@ -36,11 +36,11 @@ import io.spirula.common.types.EntityName;
 import io.spirula.mds.rank.Rank;
 import io.spirula.mds.rank.RankCommands;
 import io.spirula.mds.state.ClientPermissions;
-import io.spirula.mds.state.ClusterServices;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MdsSettings;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.store.MetadataPool;
+import io.spirula.mds.store.MetadataPoolIo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -101,7 +101,7 @@ public final class TestFileSystem {
     }
 
     /** One process of an MDS, with the monitors' services for it. */
-    public final class Daemon implements ClusterServices, Rank.Beacon, MetadataPool.FailureHandler {
+    public final class Daemon implements RankClusterAccess, Rank.BeaconControl, MetadataPoolIo.FailureHandler {
         public final RankContext state;
         public final Rank rank;
         private final ManualReactor.Scope scope = reactor.newScope();
@@ -113,7 +113,7 @@ public final class TestFileSystem {
         @SuppressWarnings("NullAway") // The rank keeps this object, but does not call it before the constructor ends.
         private Daemon() {
             state = RankContext.of(
-                    settings, scope, this, new MetadataPool(pools.connect(scope), METADATA_POOL, 0, this));
+                    settings, scope, this, new MetadataPoolIo(pools.connect(scope), METADATA_POOL, 0, this));
             rank = new Rank(state, this, List.of(), new PerfRegistry());
             new RankCommands(commands, () -> rank).register();
             tick();
@@ -278,15 +278,16 @@ public final class TestFileSystem {
     }
 
     /** Runs a command of {@code ceph tell}. */
-    public Outcome tell(Json command) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    public CommandHandlerResult tell(Json command) {
+        CompletableFuture<CommandHandlerResult> outcome = new CompletableFuture<>();
         daemon.commands.run(
-                CommandCall.parse(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, CommandCall.Caller.NOBODY),
+                CommandInvocation.parse(
+                        List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, CommandInvocation.Caller.NOBODY),
                 outcome::complete);
         return await(outcome);
     }
 
-    public Outcome tell(String prefix) {
+    public CommandHandlerResult tell(String prefix) {
         return tell(Json.object().put("prefix", prefix));
     }
 

@@ -13,7 +13,7 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.MdsOp;
@@ -137,8 +137,8 @@ class HostileClientTest {
                         Instant.EPOCH,
                         random.nextInt(9 << 20),
                         0);
-            case RequestArgs.Lock _ ->
-                new RequestArgs.Lock(
+            case RequestArgs.FileLockArgs _ ->
+                new RequestArgs.FileLockArgs(
                         random.nextInt(5),
                         new FileLock(
                                 random.nextInt(9), random.nextInt(-1, 9), 0, random.nextInt(3), 1, random.nextInt(5)),
@@ -155,7 +155,7 @@ class HostileClientTest {
                 1,
                 0,
                 Bytes.EMPTY,
-                new FileSize(random.nextInt(-9, 9 << 20), 0, 0),
+                new FileSizeAndTruncation(random.nextInt(-9, 9 << 20), 0, 0),
                 FileTimes.at(Instant.EPOCH),
                 FileLayout.NONE,
                 InlineData.OMITTED,

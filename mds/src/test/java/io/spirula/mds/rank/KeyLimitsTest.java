@@ -162,7 +162,8 @@ class KeyLimitsTest {
     }
 
     private static CompletableFuture<ClientReply> lock(TestClient by, int start, int length, int type) {
-        var args = new RequestArgs.Lock(RequestArgs.Lock.FCNTL, new FileLock(start, length, 0, 1, 1, type), true);
+        var args = new RequestArgs.FileLockArgs(
+                RequestArgs.FileLockArgs.FCNTL, new FileLock(start, length, 0, 1, 1, type), true);
         return by.call(MdsOp.SETFILELOCK, args, "f", "", "");
     }
 

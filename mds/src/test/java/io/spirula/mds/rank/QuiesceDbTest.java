@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import java.io.IOException;
@@ -51,11 +51,11 @@ class QuiesceDbTest {
             }
         }
         String text = Json.render(json.put("roots", roots), "json").utf8();
-        return QuiesceRequest.of(CommandCall.parse(List.of(text), Bytes.EMPTY, CommandCall.Caller.NOBODY));
+        return QuiesceRequest.of(CommandInvocation.parse(List.of(text), Bytes.EMPTY, CommandInvocation.Caller.NOBODY));
     }
 
-    private CompletableFuture<Outcome> start(String words) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private CompletableFuture<CommandHandlerResult> start(String words) {
+        CompletableFuture<CommandHandlerResult> outcome = new CompletableFuture<>();
         db.submit(parse(words), nowNanos, outcome::complete);
         pass(0);
         return outcome;
@@ -81,7 +81,7 @@ class QuiesceDbTest {
         pass(0);
     }
 
-    private static int errno(CompletableFuture<Outcome> outcome) {
+    private static int errno(CompletableFuture<CommandHandlerResult> outcome) {
         assertThat(outcome).isDone();
         return -outcome.join().result();
     }
@@ -116,7 +116,7 @@ class QuiesceDbTest {
         report("/a", QUIESCED);
         pass(2);
 
-        Outcome outcome = start("set_id=s exclude /b").join();
+        CommandHandlerResult outcome = start("set_id=s exclude /b").join();
 
         assertThat(outcome.text()).isEmpty();
         assertThat(outcome.output().utf8()).isEqualToIgnoringWhitespace("""
@@ -193,7 +193,7 @@ class QuiesceDbTest {
     void eachMemberHasItsOwnTimeout() {
         submit("set_id=s /a" + TIMES);
         pass(9);
-        CompletableFuture<Outcome> awaited = start("set_id=s /b await");
+        CompletableFuture<CommandHandlerResult> awaited = start("set_id=s /b await");
         report("/a", QUIESCED);
         pass(9);
         assertThat(awaited).isNotDone();
@@ -231,7 +231,7 @@ class QuiesceDbTest {
     @ParameterizedTest
     @CsvSource({"set_id=s /b, EINTR", "set_id=s cancel, ECANCELED", "cancel all, ECANCELED", "query, EBADF"})
     void anAwaitTellsWhyItEnds(String words, String error) {
-        CompletableFuture<Outcome> awaited = start("set_id=s /a await" + TIMES);
+        CompletableFuture<CommandHandlerResult> awaited = start("set_id=s /a await" + TIMES);
         submit(words);
         report("/a", FAILED);
         assertThat(Errno.nameOf(errno(awaited))).isEqualTo(error);

@@ -16,7 +16,7 @@ import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.MdsOp;
@@ -107,7 +107,7 @@ class SharedWorkTest {
                 1,
                 0,
                 Bytes.EMPTY,
-                new FileSize(bytes, 0, 0),
+                new FileSizeAndTruncation(bytes, 0, 0),
                 FileTimes.at(Instant.EPOCH),
                 FileLayout.NONE,
                 InlineData.OMITTED,

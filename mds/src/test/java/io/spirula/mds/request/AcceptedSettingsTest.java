@@ -3,9 +3,9 @@ package io.spirula.mds.request;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientReply;
@@ -128,7 +128,7 @@ class AcceptedSettingsTest {
                     .arguments()
                     .forEach(a -> call.put(a.name(), requireNonNull(samples.get(a.name()), a.name())));
 
-            Outcome outcome = tell(call);
+            CommandHandlerResult outcome = tell(call);
             assertThat(outcome.result()).as(prefix).isZero();
             assertThat(outcome.text().contains("has no effect"))
                     .as(prefix)
@@ -148,7 +148,7 @@ class AcceptedSettingsTest {
                 .isEqualTo(-Errno.EINVAL);
     }
 
-    private Outcome tell(Json call) {
+    private CommandHandlerResult tell(Json call) {
         return fs.tell(call);
     }
 

@@ -22,7 +22,7 @@ import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
-import io.spirula.mds.rank.ClientMessageAccess;
+import io.spirula.mds.rank.AcceptedClientMessage;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -179,7 +179,8 @@ class AuthorizationTest {
         fs.make(fs.admin, MdsOp.MKNOD, "own/f", "666");
         target(fs.call(fs.admin, MdsOp.MKSNAP, RequestArgs.NONE, FilePath.of(own, "/s")));
         target(fs.await(fs.admin.call(MdsOp.RENAME, RequestArgs.NONE, "f", "own/f", "")));
-        var lock = new RequestArgs.Lock(RequestArgs.Lock.FLOCK, new FileLock(0, 0, 0, 1, 1, FileLock.SHARED), false);
+        var lock = new RequestArgs.FileLockArgs(
+                RequestArgs.FileLockArgs.FLOCK, new FileLock(0, 0, 0, 1, 1, FileLock.SHARED), false);
 
         ClientReply reply = fs.call(fs.client("allow rw path=/own"), MdsOp.SETFILELOCK, lock, FilePath.of(own, "/s/f"));
 
@@ -272,7 +273,7 @@ class AuthorizationTest {
             if (type.toString().startsWith("MClient")) {
                 String name = type.toString().replaceAll("^MClient|\\W.*", "");
                 Class<?> message = Class.forName(ClientRequest.class.getPackageName() + ".Client" + name);
-                assertThat(ClientMessageAccess.existsFor(message)).as(name).isNotEqualTo(ofServers.contains(name));
+                assertThat(AcceptedClientMessage.existsFor(message)).as(name).isNotEqualTo(ofServers.contains(name));
             }
         }
     }
@@ -280,8 +281,9 @@ class AuthorizationTest {
     private int run(TestClient by, MdsOp op, FilePath path) {
         RequestArgs args = switch (RequestArgs.decode(op, new Decoder(Bytes.zeros(RequestArgs.SIZE)))) {
             case RequestArgs.Open _ -> TestFileSystem.WRITE;
-            case RequestArgs.Lock _ ->
-                new RequestArgs.Lock(RequestArgs.Lock.FCNTL, new FileLock(0, 0, 0, 1, 1, FileLock.EXCLUSIVE), false);
+            case RequestArgs.FileLockArgs _ ->
+                new RequestArgs.FileLockArgs(
+                        RequestArgs.FileLockArgs.FCNTL, new FileLock(0, 0, 0, 1, 1, FileLock.EXCLUSIVE), false);
             case RequestArgs zeros -> zeros;
         };
         return fs.await(fs.start(by, op, args, path, path, "")).result();

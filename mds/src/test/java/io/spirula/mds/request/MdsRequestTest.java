@@ -10,7 +10,7 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.caps.CacheCoherence;
+import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.RankContext;
@@ -58,17 +58,17 @@ class MdsRequestTest {
 
     @Test
     void anEffectThatBypassesTheHooksIsABug() {
-        assertThatThrownBy(() -> request.attempt(r -> RequestResult.of(RequestResult.Effect.FINAL, r.target())))
+        assertThatThrownBy(() -> request.attempt(r -> RequestResult.of(RequestResult.ReplyTiming.FINAL, r.target())))
                 .hasMessageContaining("announced a change");
     }
 
     private MdsRequest newRequest() {
         fs.stat("");
-        CacheCoherence coherence = CacheCoherence.of(state, Map.of(), (session, inode) -> {});
+        CoherenceServices coherence = CoherenceServices.of(state, Map.of(), (session, inode) -> {});
         var server = new RequestServer(
                 state,
                 coherence,
-                new FsHookRunner(state, new FsEventLog(state), List.of()),
+                new FsChangeHookInvoker(state, new FsEventLog(state), List.of()),
                 List.of(),
                 rank -> false,
                 new PerfCounters("mds"));

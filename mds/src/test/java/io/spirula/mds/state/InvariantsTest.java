@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.mds.harness.TestFileSystem;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the state refuses the changes that only a bug can make. */
 class InvariantsTest {
     private final TestFileSystem fs = new TestFileSystem();
-    private final FsNamespace namespace = fs.daemon().state.namespace();
+    private final NamespaceMutator namespace = fs.daemon().state.namespace();
     private final Inode directory =
             cached(TestFileSystem.target(fs.mkdir(fs.admin, "d")).ino());
     private final Inode file = cached(fs.writeFile("d/f", 1));
@@ -22,7 +22,7 @@ class InvariantsTest {
 
     @Test
     void aChangeThatWouldMissTheJournalIsRefused() {
-        assertBreaks("only within an update", () -> file.attributes().setSize(FileSize.EMPTY));
+        assertBreaks("only within an update", () -> file.attributes().setSize(FileSizeAndTruncation.EMPTY));
         assertBreaks("going to store it", () -> file.setTruncateFrom(1));
     }
 

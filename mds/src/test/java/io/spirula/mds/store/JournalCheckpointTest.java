@@ -14,7 +14,7 @@ import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the writes of a checkpoint fit a small OSD. A refused one would stop each daemon that takes the rank. */
-class JournalCheckpointTest implements RadosIo, MetadataPool.FailureHandler {
+class JournalCheckpointTest implements RadosIo, MetadataPoolIo.FailureHandler {
     private static final int WRITE_BYTES = 4 << 20;
     private static final OmapTable TABLE = new OmapTable(OmapTable.Kind.DIRECTORY, 1);
 
@@ -47,7 +47,7 @@ class JournalCheckpointTest implements RadosIo, MetadataPool.FailureHandler {
     }
 
     private void checkpoint() {
-        JournalCheckpoint.run(new MetadataPool(this, 1, 0, this), segment, WRITE_BYTES, () -> {});
+        JournalCheckpoint.run(new MetadataPoolIo(this, 1, 0, this), segment, WRITE_BYTES, () -> {});
     }
 
     @Override

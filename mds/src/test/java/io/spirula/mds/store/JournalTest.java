@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the journal loses no durable batch and shows no part of another, wherever its writer crashes. */
-class JournalTest implements MetadataPool.FailureHandler {
+class JournalTest implements MetadataPoolIo.FailureHandler {
     private static final long POOL = 1;
     private static final int SEGMENT_BYTES = 256;
     private static final OmapTable FIRST = new OmapTable(OmapTable.Kind.DIRECTORY, 1);
@@ -33,7 +33,7 @@ class JournalTest implements MetadataPool.FailureHandler {
     /** One daemon's journal. */
     private final class Daemon {
         final ManualReactor.Scope scope = reactor.newScope();
-        final MetadataPool pool = new MetadataPool(pools.connect(scope), POOL, 0, JournalTest.this);
+        final MetadataPoolIo pool = new MetadataPoolIo(pools.connect(scope), POOL, 0, JournalTest.this);
         final Journal journal = new Journal(scope, pool, SEGMENT_BYTES);
         int durableRounds;
 

@@ -4,13 +4,13 @@ import static io.spirula.common.config.MgrConf.MGR_PG_AUTOSCALER_NOAUTOSCALE;
 import static io.spirula.common.config.MgrConf.MGR_PG_AUTOSCALER_SLEEP_INTERVAL;
 import static io.spirula.common.config.MonConf.MON_TARGET_PG_PER_OSD;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.HealthWarningFactory;
 import io.spirula.common.control.PeriodicTrigger;
 import io.spirula.common.control.TableColumns;
 import io.spirula.common.format.NumberFormats;
@@ -18,7 +18,7 @@ import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.stats.PgMap;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * @param config the manager's configuration
  */
 public record PgAutoscalerModule(
-        ClusterView cluster, PgMap pgMap, MonitorClient monitor, Config config, PeriodicTrigger interval)
+        ClusterView cluster, PgMap pgMap, LocalMonitorClient monitor, Config config, PeriodicTrigger interval)
         implements ManagerModule {
     private static final Logger LOG = LoggerFactory.getLogger(PgAutoscalerModule.class);
 
@@ -45,13 +45,19 @@ public record PgAutoscalerModule(
     public void register(ManagerCommandDispatcher manager) {
         CommandCatalog commands = manager.catalog();
         commands.on("osd pool autoscale-status", this::status);
-        commands.on("osd pool get noautoscale", c -> Outcome.text("noautoscale is " + (isOff() ? "on" : "off")));
+        commands.on(
+                "osd pool get noautoscale",
+                c -> CommandHandlerResult.text("noautoscale is " + (isOff() ? "on" : "off")));
         commands.on(
                 "osd pool unset noautoscale",
-                c -> isOff() ? setModeOfAllPools("on", "unset") : Outcome.text("noautoscale is already unset!"));
+                c -> isOff()
+                        ? setModeOfAllPools("on", "unset")
+                        : CommandHandlerResult.text("noautoscale is already unset!"));
         commands.on(
                 "osd pool set noautoscale",
-                c -> isOff() ? Outcome.text("noautoscale is already set!") : setModeOfAllPools("off", "set"));
+                c -> isOff()
+                        ? CommandHandlerResult.text("noautoscale is already set!")
+                        : setModeOfAllPools("off", "set"));
     }
 
     /** Runs the autoscaler if it is due. Ceph: _maybe_adjust. */
@@ -81,8 +87,10 @@ public record PgAutoscalerModule(
                 (a.finalPgNum() > a.pgNumTarget() ? few : many).add(line);
             }
         }
-        HealthWarnings.ifAny(checks, "POOL_TOO_FEW_PGS", few.size() + " pools have too few placement groups", few);
-        HealthWarnings.ifAny(checks, "POOL_TOO_MANY_PGS", many.size() + " pools have too many placement groups", many);
+        HealthWarningFactory.ifAny(
+                checks, "POOL_TOO_FEW_PGS", few.size() + " pools have too few placement groups", few);
+        HealthWarningFactory.ifAny(
+                checks, "POOL_TOO_MANY_PGS", many.size() + " pools have too many placement groups", many);
     }
 
     private List<PgAutoscaler.PgNumRecommendation> advise(OsdMap map) {
@@ -94,17 +102,17 @@ public record PgAutoscalerModule(
     }
 
     /** Sets the autoscaler mode of all existing and future pools. */
-    private Outcome setModeOfAllPools(String mode, String done) {
+    private CommandHandlerResult setModeOfAllPools(String mode, String done) {
         monitor.setOption("mgr", MGR_PG_AUTOSCALER_NOAUTOSCALE.name(), Boolean.toString(mode.equals("off")));
         monitor.setOption("global", "osd_pool_default_pg_autoscale_mode", mode);
         cluster.osdMap().poolNames().values().forEach(pool -> monitor.setPool(pool, "pg_autoscale_mode", mode));
-        return Outcome.committed("noautoscale is " + done + ", all pools now have autoscale " + mode);
+        return CommandHandlerResult.committed("noautoscale is " + done + ", all pools now have autoscale " + mode);
     }
 
-    private Outcome status(CommandCall call) {
+    private CommandHandlerResult status(CommandInvocation call) {
         List<PgAutoscaler.PgNumRecommendation> advices = advise(cluster.osdMap());
         if (!call.format().equals("plain")) {
-            return CommandOutputs.indented(Json.list(advices, PgAutoscalerModule::json));
+            return CommandOutputFormats.indented(Json.list(advices, PgAutoscalerModule::json));
         }
         TextTable table = new TableColumns<PgAutoscaler.PgNumRecommendation>(TextTable.Align.RIGHT)
                 .left("POOL", a -> a.name())
@@ -121,7 +129,7 @@ public record PgAutoscalerModule(
                 .left("AUTOSCALE", a -> a.mode())
                 .left("BULK", a -> a.bulk() ? "True" : "False")
                 .fill(advices);
-        return Outcome.output(table.toString().replace("\n", "  \n"));
+        return CommandHandlerResult.output(table.toString().replace("\n", "  \n"));
     }
 
     private static String ratio(double value) {

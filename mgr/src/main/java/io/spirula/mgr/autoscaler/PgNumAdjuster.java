@@ -18,7 +18,7 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.PgId;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.stats.PgMap;
 import java.util.List;
@@ -40,10 +40,10 @@ public final class PgNumAdjuster implements ManagerModule {
     private final ClusterView cluster;
     private final PgMap pgMap;
     private final Config config;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final PeriodicTrigger interval;
 
-    public PgNumAdjuster(ClusterView cluster, PgMap pgMap, MonitorClient monitor, Config config, Clock clock) {
+    public PgNumAdjuster(ClusterView cluster, PgMap pgMap, LocalMonitorClient monitor, Config config, Clock clock) {
         this.cluster = cluster;
         this.pgMap = pgMap;
         this.config = config;

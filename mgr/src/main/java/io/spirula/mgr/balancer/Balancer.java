@@ -13,8 +13,8 @@ import static io.spirula.common.config.MgrConf.MGR_BALANCER_UPMAP_MAX_OPTIMIZATI
 import static io.spirula.common.config.MgrConf.TARGET_MAX_MISPLACED_RATIO;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.PeriodicTrigger;
 import io.spirula.common.control.PoolLookup;
@@ -30,7 +30,7 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.stats.PgMap;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -61,7 +61,7 @@ public final class Balancer {
 
     private final ClusterView cluster;
     private final PgMap pgMap;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final Config config;
     private final Reactor reactor;
     private final ZoneId zone;
@@ -133,7 +133,7 @@ public final class Balancer {
     }
 
     public Balancer(
-            ClusterView cluster, PgMap pgMap, MonitorClient monitor, Config config, Reactor reactor, ZoneId zone) {
+            ClusterView cluster, PgMap pgMap, LocalMonitorClient monitor, Config config, Reactor reactor, ZoneId zone) {
         this.cluster = cluster;
         this.pgMap = pgMap;
         this.monitor = monitor;
@@ -184,7 +184,7 @@ public final class Balancer {
         if (!isActive() || !mayRunNow() || cluster.osdMap().epoch() == balancedEpoch) {
             return;
         }
-        Outcome obstacle = obstacle();
+        CommandHandlerResult obstacle = obstacle();
         if (obstacle != null) {
             result = obstacle.text();
             return;
@@ -247,9 +247,9 @@ public final class Balancer {
      * Runs a whole upmap optimization synchronously and stores the plan under {@code name}, for {@code balancer
      * optimize}.
      */
-    Outcome optimize(String name, List<Long> pools) {
+    CommandHandlerResult optimize(String name, List<Long> pools) {
         monitor.throwIfReadOnly();
-        Outcome obstacle = obstacle();
+        CommandHandlerResult obstacle = obstacle();
         if (obstacle != null) {
             result = obstacle.text();
             return obstacle;
@@ -262,11 +262,11 @@ public final class Balancer {
         refuseIf(plan.changes().isEmpty(), Errno.EALREADY, NOTHING);
         refuseIf(plans.size() >= PLANS_MAX, Errno.ENOSPC, "there are too many plans: remove some");
         plans.put(name, plan);
-        return Outcome.text("");
+        return CommandHandlerResult.text("");
     }
 
     /** Returns the reason why no placement groups may be moved now, or null if they may. */
-    private @Nullable Outcome obstacle() {
+    private @Nullable CommandHandlerResult obstacle() {
         int pgCount = Math.max(1, pgMap.pgs().size());
         double unknown = (double) pgMap.count(state -> state == 0) / pgCount;
         double inactive = (double) pgMap.count(state -> (state & PgState.ACTIVE) == 0) / pgCount;
@@ -286,12 +286,15 @@ public final class Balancer {
         }
         return switch (mode()) {
             case "upmap" ->
-                cluster.osdMap().pools().isEmpty() ? Outcome.refused(Errno.ENOENT, "No pools available") : null;
+                cluster.osdMap().pools().isEmpty()
+                        ? CommandHandlerResult.refused(Errno.ENOENT, "No pools available")
+                        : null;
             case "none" ->
-                Outcome.refused(Errno.ENOEXEC, "Please do \"ceph balancer mode\" to choose a valid mode first");
+                CommandHandlerResult.refused(
+                        Errno.ENOEXEC, "Please do \"ceph balancer mode\" to choose a valid mode first");
             case "crush-compat" ->
-                Outcome.refused(Errno.EOPNOTSUPP, "mode crush-compat is not supported: choose upmap");
-            default -> Outcome.refused(Errno.EINVAL, "Unrecognized mode " + mode());
+                CommandHandlerResult.refused(Errno.EOPNOTSUPP, "mode crush-compat is not supported: choose upmap");
+            default -> CommandHandlerResult.refused(Errno.EINVAL, "Unrecognized mode " + mode());
         };
     }
 
@@ -318,8 +321,8 @@ public final class Balancer {
         });
     }
 
-    private static Outcome later(String reason) {
-        return Outcome.refused(Errno.EAGAIN, reason + "; try again later");
+    private static CommandHandlerResult later(String reason) {
+        return CommandHandlerResult.refused(Errno.EAGAIN, reason + "; try again later");
     }
 
     void remove(String plan) {

@@ -6,19 +6,19 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpmapItem;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +34,7 @@ import java.util.TreeSet;
  * @param config the manager's configuration
  */
 public record BalancerCommands(
-        Balancer balancer, ClusterView cluster, PgMap pgMap, MonitorClient monitor, Config config) {
+        Balancer balancer, ClusterView cluster, PgMap pgMap, LocalMonitorClient monitor, Config config) {
     private static final String OPTION = "mgr/balancer/";
 
     public void register(CommandCatalog commands) {
@@ -46,32 +46,34 @@ public record BalancerCommands(
         commands.on("balancer optimize", this::optimize);
         commands.on("balancer rm", c -> {
             balancer.remove(c.text("plan"));
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         });
         commands.on("balancer reset", c -> {
             balancer.reset();
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         });
         commands.on("balancer execute", this::execute);
-        commands.on("balancer status", c -> CommandOutputs.indented(balancer.status()));
+        commands.on("balancer status", c -> CommandOutputFormats.indented(balancer.status()));
         commands.on("balancer pool ls", c -> listPools());
         commands.on("balancer eval", this::evaluate);
         // Ceph prints the details of the score in Python's notation. This prints only the score.
         commands.on("balancer eval-verbose", this::evaluate);
         commands.on("balancer show", c -> {
             plan(c);
-            return Outcome.output("upmap plan"); // Upstream Ceph prints no more for a single plan.
+            return CommandHandlerResult.output("upmap plan"); // Upstream Ceph prints no more for a single plan.
         });
         commands.on("balancer dump", this::dump);
-        commands.on("balancer ls", c -> CommandOutputs.indented(balancer.plans().keySet()));
+        commands.on(
+                "balancer ls",
+                c -> CommandOutputFormats.indented(balancer.plans().keySet()));
     }
 
-    private Outcome setOption(String name, String value) {
+    private CommandHandlerResult setOption(String name, String value) {
         monitor.setOption("mgr", OPTION + name, value);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome mode(CommandCall call) {
+    private CommandHandlerResult mode(CommandInvocation call) {
         CephRelease oldest = cluster.osdMap().requireMinCompatClient();
         refuseIf(
                 call.string("mode").equals("upmap") && !oldest.atLeast(CephRelease.LUMINOUS),
@@ -81,8 +83,8 @@ public record BalancerCommands(
         return setOption("mode", call.string("mode"));
     }
 
-    private Outcome activate(boolean on) {
-        return balancer.isActive() == on ? Outcome.text("") : setOption("active", Boolean.toString(on));
+    private CommandHandlerResult activate(boolean on) {
+        return balancer.isActive() == on ? CommandHandlerResult.text("") : setOption("active", Boolean.toString(on));
     }
 
     private List<String> poolIds() {
@@ -90,13 +92,13 @@ public record BalancerCommands(
         return ids.isEmpty() ? List.of() : List.of(ids.split(","));
     }
 
-    private Outcome listPools() {
+    private CommandHandlerResult listPools() {
         if (poolIds().isEmpty()) {
-            return Outcome.output("");
+            return CommandHandlerResult.output("");
         }
         Map<Long, String> names = new TreeMap<>(cluster.osdMap().poolNames());
         names.keySet().removeIf(id -> !poolIds().contains(id.toString()));
-        return CommandOutputs.indented(new TreeSet<>(names.values()));
+        return CommandOutputFormats.indented(new TreeSet<>(names.values()));
     }
 
     private List<Long> ids(Collection<String> names, String refusal) {
@@ -116,19 +118,19 @@ public record BalancerCommands(
         return ids;
     }
 
-    private Outcome addPools(CommandCall call) {
+    private CommandHandlerResult addPools(CommandInvocation call) {
         TreeSet<String> all = new TreeSet<>(poolIds());
         ids(call.strings("pools"), "pool(s) %s not found").forEach(id -> all.add(id.toString()));
         return setOption("pool_ids", String.join(",", all));
     }
 
-    private Outcome removePools(CommandCall call) {
+    private CommandHandlerResult removePools(CommandInvocation call) {
         TreeSet<String> all = new TreeSet<>(poolIds());
         ids(call.strings("pools"), "").forEach(id -> all.remove(id.toString()));
         return setOption("pool_ids", String.join(",", all));
     }
 
-    private Outcome evaluate(CommandCall call) {
+    private CommandHandlerResult evaluate(CommandInvocation call) {
         OsdMap map = cluster.osdMap();
         Collection<Long> pools = map.pools().keySet();
         String what = "current cluster";
@@ -144,35 +146,35 @@ public record BalancerCommands(
                 what = "pool \"" + option + "\"";
                 pools = List.of(pool);
             } else {
-                return Outcome.refused(Errno.EINVAL, "option \"" + option + "\" not a plan or a pool");
+                return CommandHandlerResult.refused(Errno.EINVAL, "option \"" + option + "\" not a plan or a pool");
             }
         }
         List<String> metrics =
                 List.of(config.get(MGR_BALANCER_CRUSH_COMPAT_METRICS).split(","));
         double score = BalanceScore.of(map, pgMap, pools, metrics);
-        return Outcome.output(String.format(Locale.ROOT, "%s score %f (lower is better)\n", what, score));
+        return CommandHandlerResult.output(String.format(Locale.ROOT, "%s score %f (lower is better)\n", what, score));
     }
 
-    private Outcome optimize(CommandCall call) {
+    private CommandHandlerResult optimize(CommandInvocation call) {
         invalidIf(balancer.isActive(), "Balancer enabled, disable to optimize manually");
         List<Long> pools = ids(call.strings("pools"), "pools %s not found");
         return balancer.optimize(call.string("plan"), pools);
     }
 
-    private Balancer.Plan plan(CommandCall call) {
+    private Balancer.Plan plan(CommandInvocation call) {
         call.require("plan");
         return orMissing(balancer.plans().get(call.text("plan")), "plan " + call.text("plan") + " not found");
     }
 
-    private Outcome execute(CommandCall call) {
+    private CommandHandlerResult execute(CommandInvocation call) {
         invalidIf(balancer.isActive(), "Balancer enabled, disable to execute a plan");
         balancer.execute(plan(call));
         balancer.remove(call.string("plan"));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
     /** Shows a plan's changes in the form of an incremental OSD map. */
-    private Outcome dump(CommandCall call) {
+    private CommandHandlerResult dump(CommandInvocation call) {
         Balancer.Plan plan = plan(call);
         List<Object> removed = new ArrayList<>();
         List<Object> added = new ArrayList<>();
@@ -183,7 +185,7 @@ public record BalancerCommands(
                 added.add(entry(pg, items));
             }
         });
-        return CommandOutputs.indented(Json.object()
+        return CommandOutputFormats.indented(Json.object()
                 .put("epoch", plan.map().epoch() + 1)
                 .put("new_pg_upmap_items", added)
                 .put("old_pg_upmap_items", removed));

@@ -3,7 +3,7 @@ package io.spirula.mgr.balancer;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Reactor;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.stats.PgMap;
@@ -20,7 +20,7 @@ public final class BalancerModule implements ManagerModule {
      * @param zone the time zone of the options that limit the balancer to some hours and days
      */
     public BalancerModule(
-            ClusterView cluster, PgMap pgMap, MonitorClient monitor, Config config, Reactor reactor, ZoneId zone) {
+            ClusterView cluster, PgMap pgMap, LocalMonitorClient monitor, Config config, Reactor reactor, ZoneId zone) {
         balancer = new Balancer(cluster, pgMap, monitor, config, reactor, zone);
         handlers = new BalancerCommands(balancer, cluster, pgMap, monitor, config);
     }

@@ -6,7 +6,7 @@ import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.UpmapItem;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.PgId;
-import io.spirula.crush.RuleConstraints;
+import io.spirula.crush.RulePlacementVerifier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,7 +31,7 @@ public final class UpmapOptimizer {
     private final long poolId;
     private final PgPool pool;
     private final int maxDeviation;
-    private final @Nullable RuleConstraints rule;
+    private final @Nullable RulePlacementVerifier rule;
     private final NavigableMap<Integer, Double> targets = new TreeMap<>();
     private final Map<PgId, List<Integer>> up = new HashMap<>();
     private final Map<Integer, TreeSet<PgId>> pgsByOsd = new HashMap<>();

@@ -4,25 +4,25 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 
 /**
  * The manager's copy of the latest cluster state, such as the maps and the quorum. The state comes from the monitor
  * that runs in the same process. Any thread may read it. Ceph: ClusterState.
  */
 public final class ClusterView {
-    private volatile MonitorState state;
+    private volatile MonitorStateSnapshot state;
 
-    public ClusterView(MonitorState first) {
+    public ClusterView(MonitorStateSnapshot first) {
         state = first;
     }
 
     /** Stores the monitor's new state (maps, quorum, config-key values). Called on the manager's reactor. */
-    public void update(MonitorState next) {
+    public void update(MonitorStateSnapshot next) {
         state = next;
     }
 
-    public MonitorState state() {
+    public MonitorStateSnapshot state() {
         return state;
     }
 
@@ -31,7 +31,7 @@ public final class ClusterView {
      * monitor's process, and is active while that monitor is the leader.
      */
     public boolean isActive() {
-        return state.role() == MonitorState.Role.ACTIVE;
+        return state.role() == MonitorStateSnapshot.ManagerRole.ACTIVE;
     }
 
     public MonMap monMap() {
@@ -50,7 +50,7 @@ public final class ClusterView {
         return state.mgrMap();
     }
 
-    public MonitorState.ReportedDaemonMetadata metadata() {
+    public MonitorStateSnapshot.ReportedDaemonMetadata metadata() {
         return state.metadata();
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.mgr.cluster;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.mgrlink.MonitorChange;
+import io.spirula.common.mgrlink.MonitorStateChange;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The values that the manager's modules keep in the monitors' config-key store. All keys begin with {@code mgr/}. Used
  * on the manager's reactor.
  */
-public record ModuleConfigKeyStore(ClusterView cluster, MonitorClient monitor) {
+public record ModuleConfigKeyStore(ClusterView cluster, LocalMonitorClient monitor) {
     /**
      * Returns the value of a key in the config-key store as the monitors have committed it, or null if the key does not
      * exist.
@@ -24,7 +24,7 @@ public record ModuleConfigKeyStore(ClusterView cluster, MonitorClient monitor) {
      * monitors have not committed yet.
      */
     public @Nullable Bytes latest(String key) {
-        MonitorChange.StoreValue pending = monitor.pendingValue(key);
+        MonitorStateChange.SetConfigKey pending = monitor.pendingValue(key);
         return pending == null ? value(key) : pending.value();
     }
 
@@ -39,13 +39,15 @@ public record ModuleConfigKeyStore(ClusterView cluster, MonitorClient monitor) {
         }
     }
 
-    /** Stages a write to the config-key store, which the next {@link MonitorClient#commit()} sends to the monitor. */
+    /**
+     * Stages a write to the config-key store, which the next {@link LocalMonitorClient#commit()} sends to the monitor.
+     */
     public void put(String key, Bytes value) {
-        monitor.stage(new MonitorChange.StoreValue(key, value));
+        monitor.stage(new MonitorStateChange.SetConfigKey(key, value));
     }
 
-    /** Stages the removal of a config-key, which the next {@link MonitorClient#commit()} sends to the monitor. */
+    /** Stages the removal of a config-key, which the next {@link LocalMonitorClient#commit()} sends to the monitor. */
     public void remove(String key) {
-        monitor.stage(new MonitorChange.StoreValue(key, null));
+        monitor.stage(new MonitorStateChange.SetConfigKey(key, null));
     }
 }

@@ -8,13 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.HealthWarningFactory;
 import io.spirula.common.control.PeriodicTrigger;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
@@ -86,8 +86,8 @@ public final class CrashModule implements ManagerModule {
     }
 
     /** Returns a command result with a positive errno, as Ceph's crash module does for errors. */
-    private static Outcome failed(int errno, String text) {
-        return new Outcome(errno, text, Bytes.EMPTY, false);
+    private static CommandHandlerResult failed(int errno, String text) {
+        return new CommandHandlerResult(errno, text, Bytes.EMPTY, false);
     }
 
     private Map<String, ObjectNode> all() {
@@ -121,40 +121,43 @@ public final class CrashModule implements ManagerModule {
         }
     }
 
-    private Outcome list(CommandCall call, Predicate<ObjectNode> wanted) {
+    private CommandHandlerResult list(CommandInvocation call, Predicate<ObjectNode> wanted) {
         List<ObjectNode> crashes = all().values().stream().filter(wanted).toList();
         if (!call.format().equals("plain")) {
-            return CommandOutputs.indented(Json.list(crashes, CrashModule::json));
+            return CommandOutputFormats.indented(Json.list(crashes, CrashModule::json));
         }
         TextTable table = new TextTable("ID", "ENTITY", "NEW");
         crashes.forEach(c -> table.row(text(c, ID), text(c, "entity_name"), isNew(c) ? " * " : ""));
-        return Outcome.output(crashes.isEmpty() ? "" : table.toString().replace("\n", "  \n"));
+        return CommandHandlerResult.output(
+                crashes.isEmpty() ? "" : table.toString().replace("\n", "  \n"));
     }
 
-    private static String text(CommandCall call, String argument) {
+    private static String text(CommandInvocation call, String argument) {
         call.require(argument);
         return call.text(argument);
     }
 
-    private static String id(CommandCall call) {
+    private static String id(CommandInvocation call) {
         return text(call, "id");
     }
 
-    private Outcome info(CommandCall call) {
+    private CommandHandlerResult info(CommandInvocation call) {
         ObjectNode crash = all().get(id(call));
         return crash == null
                 ? failed(Errno.EINVAL, "crash info: " + id(call) + " not found")
-                : CommandOutputs.indented(json(crash));
+                : CommandOutputFormats.indented(json(crash));
     }
 
-    private Outcome post(CommandCall call) {
+    private CommandHandlerResult post(CommandInvocation call) {
         if (call.input().size() > REPORT_BYTES_MAX) {
-            return Outcome.refused(Errno.EFBIG, "a crash report has at most " + REPORT_BYTES_MAX + " bytes");
+            return CommandHandlerResult.refused(
+                    Errno.EFBIG, "a crash report has at most " + REPORT_BYTES_MAX + " bytes");
         }
         long[] stored = {0};
         keys.scan(KEYS, (key, value) -> stored[0] += key.length() + value.size());
         if (stored[0] > ALL_BYTES_MAX) {
-            return Outcome.refused(Errno.ENOSPC, "too many crash reports; remove some with 'ceph crash prune'");
+            return CommandHandlerResult.refused(
+                    Errno.ENOSPC, "too many crash reports; remove some with 'ceph crash prune'");
         }
         ObjectNode crash;
         try {
@@ -176,7 +179,7 @@ public final class CrashModule implements ManagerModule {
         }
         crash.put("stack_sig", signature(crash));
         keys.put(KEYS + text(crash, ID), Bytes.of(crash.toString()));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
     /**
@@ -209,22 +212,22 @@ public final class CrashModule implements ManagerModule {
         }
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         String id = id(call);
         if (!all().containsKey(id)) {
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         }
         keys.remove(KEYS + id);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome archive(CommandCall call) {
+    private CommandHandlerResult archive(CommandInvocation call) {
         ObjectNode crash = all().get(id(call));
         if (crash == null) {
             return failed(Errno.EINVAL, "crash info: " + id(call) + " not found");
         }
         archive(id(call), crash);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
     private void archive(String id, ObjectNode crash) {
@@ -234,12 +237,12 @@ public final class CrashModule implements ManagerModule {
         }
     }
 
-    private Outcome archiveAll(CommandCall call) {
+    private CommandHandlerResult archiveAll(CommandInvocation call) {
         all().forEach(this::archive);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome prune(CommandCall call) {
+    private CommandHandlerResult prune(CommandInvocation call) {
         long days;
         try {
             days = Long.parseLong(text(call, "keep").strip());
@@ -247,7 +250,7 @@ public final class CrashModule implements ManagerModule {
             return failed(Errno.EINVAL, "keep argument must be integer");
         }
         olderThan(Duration.ofDays(days)).forEach(id -> keys.remove(KEYS + id));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
     private Set<String> olderThan(Duration age) {
@@ -264,7 +267,7 @@ public final class CrashModule implements ManagerModule {
         }
     }
 
-    private Outcome stat(CommandCall call) {
+    private CommandHandlerResult stat(CommandInvocation call) {
         StringBuilder out = new StringBuilder(all().size() + " crashes recorded");
         for (int days : new int[] {1, 3, 7}) {
             Set<String> older = olderThan(Duration.ofDays(days));
@@ -272,10 +275,10 @@ public final class CrashModule implements ManagerModule {
                 out.append("\n" + older.size() + " older than " + days + " days old:\n" + String.join("\n", older));
             }
         }
-        return Outcome.output(out.append('\n').toString());
+        return CommandHandlerResult.output(out.append('\n').toString());
     }
 
-    private Outcome report(CommandCall call) {
+    private CommandHandlerResult report(CommandInvocation call) {
         long hours;
         try {
             hours = Long.parseLong(text(call, "hours").strip());
@@ -286,7 +289,8 @@ public final class CrashModule implements ManagerModule {
         all().values().stream()
                 .filter(c -> age(c).compareTo(Duration.ofHours(hours)) <= 0)
                 .forEach(c -> counts.merge(text(c, "process_name"), 1, Integer::sum));
-        return Outcome.text(Json.render(CommandOutputs.object(counts), "json").utf8());
+        return CommandHandlerResult.text(
+                Json.render(CommandOutputFormats.object(counts), "json").utf8());
     }
 
     /** Adds a health check for recent crashes that nobody has archived. */
@@ -298,7 +302,7 @@ public final class CrashModule implements ManagerModule {
                 .filter(c -> isNew(c) && age(c).compareTo(recent) <= 0)
                 .forEach(c -> detail.add(text(c, "entity_name") + " crashed on host " + text(c, "utsname_hostname")
                         + " at " + text(c, "timestamp")));
-        HealthWarnings.ifAny(add, "RECENT_CRASH", detail.size() + " daemons have recently crashed", detail);
+        HealthWarningFactory.ifAny(add, "RECENT_CRASH", detail.size() + " daemons have recently crashed", detail);
     }
 
     /** Removes crash reports that are older than the retention time, every ten minutes. */

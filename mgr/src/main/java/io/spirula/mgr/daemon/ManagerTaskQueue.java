@@ -5,7 +5,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import java.time.Duration;
@@ -29,7 +29,7 @@ final class ManagerTaskQueue implements Reactor {
     private static final int TASKS_MAX = 100_000;
 
     private final Reactor reactor;
-    private final Consumer<MonitorState> receiver;
+    private final Consumer<MonitorStateSnapshot> receiver;
     private final Consumer<Throwable> onFailure;
     private final AtomicInteger waiting = new AtomicInteger();
 
@@ -37,12 +37,12 @@ final class ManagerTaskQueue implements Reactor {
      * The newest cluster state from the monitor that waits for delivery while the manager is overloaded, otherwise
      * null. A newer state replaces it.
      */
-    private final AtomicReference<@Nullable MonitorState> newest = new AtomicReference<>();
+    private final AtomicReference<@Nullable MonitorStateSnapshot> newest = new AtomicReference<>();
 
     private volatile boolean closed;
 
     /** @param onFailure receives the exceptions of tasks, which would otherwise end the monitor's process */
-    ManagerTaskQueue(Reactor reactor, Consumer<MonitorState> receiver, Consumer<Throwable> onFailure) {
+    ManagerTaskQueue(Reactor reactor, Consumer<MonitorStateSnapshot> receiver, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         this.reactor = reactor;
         this.receiver = receiver;
@@ -52,7 +52,7 @@ final class ManagerTaskQueue implements Reactor {
      * Queues a new cluster state from the monitor, so that the manager sees it before any task that is queued later. If
      * the manager is overloaded, a newer state may replace this one. Must always be called by the same thread.
      */
-    void update(MonitorState state) {
+    void update(MonitorStateSnapshot state) {
         if (waiting.get() < STATES_MAX && newest.get() == null) {
             execute(() -> receiver.accept(state));
         } else if (newest.getAndSet(state) == null) {

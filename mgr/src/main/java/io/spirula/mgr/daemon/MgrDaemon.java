@@ -11,14 +11,14 @@ import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.RotatingKeyRing;
 import io.spirula.common.auth.ServiceAuthServer;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.control.PeriodicTrigger;
 import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Clock;
@@ -26,10 +26,10 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.metrics.PerfRegistry;
-import io.spirula.common.mgrlink.ManagerLink;
 import io.spirula.common.mgrlink.ManagerReport;
-import io.spirula.common.mgrlink.MonitorLink;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MgrToMonInterface;
+import io.spirula.common.mgrlink.MonToMgrInterface;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
@@ -42,8 +42,8 @@ import io.spirula.mgr.autoscaler.PgAutoscalerModule;
 import io.spirula.mgr.autoscaler.PgNumAdjuster;
 import io.spirula.mgr.balancer.BalancerModule;
 import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
-import io.spirula.mgr.cluster.MonitorClient;
 import io.spirula.mgr.crash.CrashModule;
 import io.spirula.mgr.dashboard.DashboardModule;
 import io.spirula.mgr.health.PgHealthModule;
@@ -85,9 +85,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A manager with all of its modules. Runs in a monitor's process, on a reactor of its own, and is active while that
- * monitor leads. This class starts no threads; only the {@link ModuleClients} and the HTTP servers do. Ceph: ceph-mgr.
+ * monitor leads. This class starts no threads; only the {@link ModuleClientFactories} and the HTTP servers do. Ceph:
+ * ceph-mgr.
  */
-public final class MgrDaemon implements ManagerLink {
+public final class MgrDaemon implements MonToMgrInterface {
     private static final Logger LOG = LoggerFactory.getLogger(MgrDaemon.class);
     private static final Duration TICK = Duration.ofSeconds(5);
 
@@ -109,20 +110,21 @@ public final class MgrDaemon implements ManagerLink {
             Reactor reactor,
             RandomGenerator random,
             MessengerFactory messengers,
-            ModuleClients clients,
+            ModuleClientFactories clients,
             Consumer<Throwable> failureObserver) {
         /** Creates an environment in which only the logs and the health show the errors that the manager survives. */
-        public Env(Reactor reactor, RandomGenerator random, MessengerFactory messengers, ModuleClients clients) {
+        public Env(
+                Reactor reactor, RandomGenerator random, MessengerFactory messengers, ModuleClientFactories clients) {
             this(reactor, random, messengers, clients, error -> {});
         }
     }
 
     private final Env env;
-    private final Context context;
-    private final MonitorLink link;
+    private final StartupContext context;
+    private final MgrToMonInterface link;
     private final ManagerTaskQueue inbox;
     private final ClusterView cluster;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final DaemonReports reports;
     private final ProgressTracker progress;
     private final ModuleRegistry modules;
@@ -136,13 +138,13 @@ public final class MgrDaemon implements ManagerLink {
     private final SingleTaskTimer timer;
 
     /** The monitor's latest state. Unlike {@link #cluster}, it has the role that the monitor has assigned. */
-    private MonitorState assigned;
+    private MonitorStateSnapshot assigned;
 
     /** The error that has made this manager a standby until its next tick, or null. */
     private @Nullable String failure;
 
     /** Creates a manager without starting it. May be called on the monitor's reactor. */
-    public MgrDaemon(Env env, MonitorLink link, Context context) {
+    public MgrDaemon(Env env, MgrToMonInterface link, StartupContext context) {
         this.env = env;
         this.context = context;
         this.link = link;
@@ -152,7 +154,7 @@ public final class MgrDaemon implements ManagerLink {
         inbox = new ManagerTaskQueue(env.reactor(), this::receive, this::failed);
         timer = new SingleTaskTimer(inbox);
         cluster = new ClusterView(context.state());
-        monitor = new MonitorClient(link, inbox, cluster, config.name());
+        monitor = new LocalMonitorClient(link, inbox, cluster, config.name());
         reports = new DaemonReports(clock);
         progress = new ProgressTracker(clock, env.random(), () -> config.get(MGR_PROGRESS_ENABLED));
         modules = new ModuleRegistry(inbox, monitor, env.failureObserver());
@@ -166,7 +168,7 @@ public final class MgrDaemon implements ManagerLink {
         commands = new ManagerCommandDispatcher(ownCommands(config, clock), modules, monitor, clock);
 
         serviceKeys = new RotatingKeyRing(EntityType.MGR, clock);
-        EntityId self = new EntityId(EntityType.MGR, MonitorLink.MANAGER_GLOBAL_ID);
+        EntityId self = new EntityId(EntityType.MGR, MgrToMonInterface.MANAGER_GLOBAL_ID);
         messenger = env.messengers()
                 .make(self, MESSENGER, NO_CONNECTIONS, new ServiceAuthServer(settings, serviceKeys, env.random()));
         messenger.setDispatcher(inbox.guarded(server));
@@ -208,7 +210,7 @@ public final class MgrDaemon implements ManagerLink {
                 "volumes",
                 r -> new VolumesModule(
                         env.clients().subvolumes(), cluster, monitor, reports.pgMap(), context.monitorConfig(), r));
-        RbdBackend.Connector images = env.clients().images();
+        RbdBackend.RbdBackendFactory images = env.clients().images();
         Supplier<List<ImageMetrics.ImageIoSample>> samples = images == null
                 ? List::of
                 : modules.add(
@@ -216,7 +218,7 @@ public final class MgrDaemon implements ManagerLink {
                                 r -> new RbdSupportModule(
                                         images, cluster, monitor, progress, server, config, r, env.random()))::samples;
         return modules.add(
-                ManagerModules.PROMETHEUS,
+                MgrModuleNames.PROMETHEUS,
                 r -> new PrometheusModule(
                         context.monitor(),
                         cluster,
@@ -284,15 +286,15 @@ public final class MgrDaemon implements ManagerLink {
     }
 
     @Override
-    public void update(MonitorState state) {
+    public void update(MonitorStateSnapshot state) {
         inbox.update(state);
     }
 
-    private void receive(MonitorState next) {
+    private void receive(MonitorStateSnapshot next) {
         // A monitor that was cut off may win the next election without ever following the leader that replaced it.
         boolean wasReplaced = assigned.mgrMap().activeAddrs().equals(messenger.addrs())
                 && !assigned.mgrMap().activeChange().equals(next.mgrMap().activeChange())
-                && (next.role() != MonitorState.Role.ACTIVE || next.term() != assigned.term());
+                && (next.role() != MonitorStateSnapshot.ManagerRole.ACTIVE || next.term() != assigned.term());
         assigned = next;
         if (wasReplaced || failure != null) {
             apply(next.asStandby());
@@ -307,7 +309,7 @@ public final class MgrDaemon implements ManagerLink {
      * its sessions, and is a standby until its next tick.
      */
     private void failed(Throwable error) {
-        failure = CommandCall.shown(error.toString());
+        failure = CommandInvocation.shown(error.toString());
         LOG.error("the manager has failed and restarts", error);
         monitor.log(LogEntry.Level.ERROR, "The manager has failed and restarts: " + failure);
         env.failureObserver().accept(error);
@@ -319,12 +321,12 @@ public final class MgrDaemon implements ManagerLink {
         }
     }
 
-    private void apply(MonitorState next) {
-        MonitorState before = cluster.state();
+    private void apply(MonitorStateSnapshot next) {
+        MonitorStateSnapshot before = cluster.state();
         cluster.update(next);
         serviceKeys.set(next.serviceSecrets());
-        boolean wasStandby = before.role() == MonitorState.Role.STANDBY;
-        boolean isStandby = next.role() == MonitorState.Role.STANDBY;
+        boolean wasStandby = before.role() == MonitorStateSnapshot.ManagerRole.STANDBY;
+        boolean isStandby = next.role() == MonitorStateSnapshot.ManagerRole.STANDBY;
         if (isStandby && !wasStandby) {
             // Clients send their commands to the next manager if their sessions end before they are answered.
             server.deactivate();
@@ -357,16 +359,17 @@ public final class MgrDaemon implements ManagerLink {
     }
 
     @Override
-    public void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+    public void run(
+            CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply) {
         if (inbox.isFull()) {
-            reply.accept(Outcome.refused(Errno.EAGAIN, "too many requests are waiting"));
+            reply.accept(CommandHandlerResult.refused(Errno.EAGAIN, "too many requests are waiting"));
             return;
         }
         inbox.execute(() -> {
             if (cluster.isActive()) {
                 commands.run(call, allowed, reply);
             } else {
-                reply.accept(MonitorClient.NOT_READY);
+                reply.accept(LocalMonitorClient.NOT_READY);
             }
         });
     }

@@ -7,8 +7,8 @@ import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.mgrlink.ManagerReport;
-import io.spirula.common.mgrlink.MonitorLink;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MgrToMonInterface;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.types.PgId;
 import io.spirula.mgr.cluster.ClusterView;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * the monitor's request, and at most once a second after changes. Health checks are slow with many PGs, so they are
  * computed only on request. Ceph: DaemonServer::send_report.
  */
-final class MonitorReportSender implements DaemonServer.Listener {
+final class MonitorReportSender implements DaemonServer.DaemonReportListener {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private final MonitorLink monitor;
+    private final MgrToMonInterface monitor;
     private final ClusterView cluster;
     private final DaemonReports reports;
     private final ModuleRegistry modules;
@@ -49,7 +49,7 @@ final class MonitorReportSender implements DaemonServer.Listener {
     private boolean changed;
 
     MonitorReportSender(
-            MonitorLink monitor,
+            MgrToMonInterface monitor,
             ClusterView cluster,
             DaemonReports reports,
             ModuleRegistry modules,
@@ -98,7 +98,7 @@ final class MonitorReportSender implements DaemonServer.Listener {
     }
 
     private boolean isStandby() {
-        return cluster.state().role() == MonitorState.Role.STANDBY;
+        return cluster.state().role() == MonitorStateSnapshot.ManagerRole.STANDBY;
     }
 
     /**

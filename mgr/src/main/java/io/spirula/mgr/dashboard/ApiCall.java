@@ -2,7 +2,7 @@ package io.spirula.mgr.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -58,9 +58,9 @@ record ApiCall(Map<String, JsonNode> arguments, @Nullable DashboardUser account,
      * Returns the identity of the request's user, under which the audit log records the Ceph commands that the request
      * runs.
      */
-    CommandCall.Caller caller() {
+    CommandInvocation.Caller caller() {
         String address = client.replaceAll("%.*", ""); // An IPv6 address may name a network interface.
-        return new CommandCall.Caller(
+        return new CommandInvocation.Caller(
                 EntityName.client("dashboard." + user().username()),
                 new EntityId(EntityType.CLIENT, 0),
                 EntityAddrs.of(EntityAddr.msgr2(address, 0, 0)));

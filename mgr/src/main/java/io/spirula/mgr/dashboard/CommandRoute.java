@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.admin.http.HttpServerResponse;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.types.Errno;
@@ -19,7 +19,7 @@ import java.util.Map;
  * The REST endpoint that runs an arbitrary monitor or manager command, and returns the output as the {@code ceph} tool
  * would print it.
  */
-record CommandRoute(ManagerRequestBridge manager) {
+record CommandRoute(HttpToManagerBridge manager) {
     private static final String INPUT = "inbuf";
 
     void register(RouteTable routes) {
@@ -37,12 +37,14 @@ record CommandRoute(ManagerRequestBridge manager) {
             command.put("format", "json");
         }
         DashboardUser account = call.user();
-        CommandCall parsed = CommandCall.parse(List.of(command.toString()), Bytes.of(call.text(INPUT)), call.caller());
-        Outcome outcome = manager.run(
+        CommandInvocation parsed =
+                CommandInvocation.parse(List.of(command.toString()), Bytes.of(call.text(INPUT)), call.caller());
+        CommandHandlerResult outcome = manager.run(
                 parsed,
                 (spec, c) -> account.allows(spec)
                         ? null
-                        : Outcome.refused(Errno.EACCES, account.username() + " may not run '" + spec.prefix() + "'"));
+                        : CommandHandlerResult.refused(
+                                Errno.EACCES, account.username() + " may not run '" + spec.prefix() + "'"));
         byte[] output = outcome.output().toArray();
         if (output.length == 0) {
             return ManagementApi.json(200, Json.object().put("status", outcome.text()));

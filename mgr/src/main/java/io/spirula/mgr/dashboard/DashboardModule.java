@@ -4,14 +4,14 @@ import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.ReadBalance;
+import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
-import io.spirula.mgr.cluster.MonitorClient;
 import io.spirula.mgr.dashboard.account.DashboardUserCommands;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
@@ -35,13 +35,13 @@ public final class DashboardModule implements ManagerModule {
     private static final String MODULE = "dashboard";
 
     private final ClusterView cluster;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final ModuleConfigKeyStore store;
     private final DaemonReports reports;
     private final ProgressTracker progress;
     private final Config config;
     private final Reactor reactor;
-    private final ManagerRequestBridge access;
+    private final HttpToManagerBridge access;
     private final DashboardUserStore accounts;
     private final TlsCertificateCommands certificates;
     private final HostInventory hosts;
@@ -59,7 +59,7 @@ public final class DashboardModule implements ManagerModule {
 
     public DashboardModule(
             ClusterView cluster,
-            MonitorClient monitor,
+            LocalMonitorClient monitor,
             DaemonReports reports,
             ProgressTracker progress,
             Config config,
@@ -72,7 +72,7 @@ public final class DashboardModule implements ManagerModule {
         this.config = config;
         this.reactor = reactor;
         store = new ModuleConfigKeyStore(cluster, monitor);
-        access = new ManagerRequestBridge(reactor, cluster, monitor);
+        access = new HttpToManagerBridge(reactor, cluster, monitor);
         accounts = new DashboardUserStore(store, reactor.clock(), random);
         hosts = new HostInventory(cluster);
         certificates = new TlsCertificateCommands(store, hosts::ofManagers, reactor.clock(), random);
@@ -153,7 +153,7 @@ public final class DashboardModule implements ManagerModule {
         new LoginRoutes(access, accounts, settings, reactor.clock()).register(routes);
         new UserRoutes(access, accounts).register(routes);
         new CommandRoute(access).register(routes);
-        ReadBalance balance = new ReadBalance();
+        ReadBalanceScore balance = new ReadBalanceScore();
         new HealthRoutes(access, pgMap, progress, balance, hosts, history, reactor.clock()).register(routes);
         new OsdRoutes(access, pgMap).register(routes);
         new PoolRoutes(access, pgMap, balance).register(routes);

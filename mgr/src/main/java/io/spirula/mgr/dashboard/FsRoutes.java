@@ -8,7 +8,7 @@ import io.spirula.mgr.status.FsStatusCommand;
 import java.util.List;
 
 /** The REST endpoints for file systems. Source: dashboard/controllers/cephfs.py. */
-record FsRoutes(ManagerRequestBridge manager, FsStatusCommand statusCommand) {
+record FsRoutes(HttpToManagerBridge manager, FsStatusCommand statusCommand) {
     void register(RouteTable routes) {
         RouteTable cephfs = routes.in(SecurityScope.CEPHFS);
         cephfs.get("/api/cephfs", "Lists the file systems with their maps", c -> list());

@@ -2,16 +2,16 @@ package io.spirula.mgr.dashboard;
 
 import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
 
-import io.spirula.common.admin.CephRelease;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.ClusterHealth;
 import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.DfReport;
 import io.spirula.common.control.FsMapJson;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.PgStatsDelta;
-import io.spirula.common.control.ReadBalance;
+import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -21,7 +21,7 @@ import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.mon.LogEntry;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.stats.StoreStatfs;
@@ -42,10 +42,10 @@ import java.util.stream.IntStream;
  * monitor.py.
  */
 record HealthRoutes(
-        ManagerRequestBridge manager,
+        HttpToManagerBridge manager,
         PgMap pgMap,
         ProgressTracker progress,
-        ReadBalance balance,
+        ReadBalanceScore balance,
         HostInventory hosts,
         MetricsHistory history,
         Clock clock) {
@@ -84,14 +84,14 @@ record HealthRoutes(
                 .put("mgr_host", manager.state().mgrMap().services().getOrDefault("dashboard", ""))
                 .put("have_mon_connection", true)
                 .putAll(tasks())
-                .put("version", CephRelease.LONG)
+                .put("version", ReportedCephVersion.LONG)
                 .put("rbd_mirroring", Json.object().put("warnings", 0).put("errors", 0));
     }
 
     private Json tasks() {
         List<Object> running = Json.list(progress.events(), e -> task(e).put("progress", (int) (100 * e.done())));
         List<Object> finished = new ArrayList<>();
-        for (ProgressTracker.Event e : progress.completed()) {
+        for (ProgressTracker.TrackedProgressEvent e : progress.completed()) {
             finished.add(task(e).put("end_time", TimestampFormat.utc(e.finishedAt()))
                     .put(
                             "duration",
@@ -104,7 +104,7 @@ record HealthRoutes(
         return Json.object().put("executing_tasks", running.reversed()).put("finished_tasks", finished.reversed());
     }
 
-    private static Json task(ProgressTracker.Event e) {
+    private static Json task(ProgressTracker.TrackedProgressEvent e) {
         Json origin = e.osd() == null ? Json.object() : Json.object().put("osd", e.osd());
         return Json.object()
                 .put("name", "progress/" + e.message())
@@ -128,7 +128,7 @@ record HealthRoutes(
     private Object minimal() {
         OsdMap map = manager.state().osdMap();
         List<Object> osds = new ArrayList<>();
-        for (int osd : OsdIds.existing(map)) {
+        for (int osd : OsdIdParser.existing(map)) {
             osds.add(Json.object()
                     .put("in", map.isIn(osd) ? 1 : 0)
                     .put("up", map.isUp(osd) ? 1 : 0)
@@ -164,13 +164,13 @@ record HealthRoutes(
             return Json.object()
                     .put("health", health())
                     .put("mon_status", monStatus)
-                    .put("osd_map", CommandOutputs.object(osdMap))
+                    .put("osd_map", CommandOutputFormats.object(osdMap))
                     .put("mgr_map", ClusterMapJson.dumped(manager.state().mgrMap()::dump))
                     .put(
                             "pools",
                             Json.list(
                                     map.pools().keySet(),
-                                    id -> CommandOutputs.object(PoolRoutes.dump(map, id, balance))))
+                                    id -> CommandOutputFormats.object(PoolRoutes.dump(map, id, balance))))
                     .put("df", Json.object().put("stats", space.totals()).put("pools", space.pools(true)))
                     .putAll(shared());
         });
@@ -231,7 +231,7 @@ record HealthRoutes(
                 .orElse(0);
         return Json.object()
                 .put("object_stats", objects)
-                .put("statuses", CommandOutputs.object(pgMap.states()))
+                .put("statuses", CommandOutputFormats.object(pgMap.states()))
                 .put("pgs_per_osd", perOsd);
     }
 
@@ -256,18 +256,18 @@ record HealthRoutes(
 
     private Json monitors() {
         Json status = manager.await(manager.monitor()::readMonStatus);
-        MonitorState state = manager.state();
+        MonitorStateSnapshot state = manager.state();
         MonMap map = state.monMap();
         List<Json> all = new ArrayList<>();
         List<Json> in = new ArrayList<>();
         List<Json> out = new ArrayList<>();
         IntStream.range(0, map.size()).forEach(rank -> {
-            Json one = CommandOutputs.object(JsonTreeFormatter.members(f -> map.dumpMonitor(rank, f)))
+            Json one = CommandOutputFormats.object(JsonTreeFormatter.members(f -> map.dumpMonitor(rank, f)))
                     .put("stats", Json.object().put("num_sessions", List.of()));
             all.add(one);
             (state.quorum().contains(rank) ? in : out).add(one);
         });
-        Json monmap = CommandOutputs.object(JsonTreeFormatter.members(map::dumpWithNewerMembers))
+        Json monmap = CommandOutputFormats.object(JsonTreeFormatter.members(map::dumpWithNewerMembers))
                 .put("mons", all);
         return Json.object()
                 .put("mon_status", status.put("monmap", monmap))

@@ -5,13 +5,13 @@ import static io.spirula.mgr.dashboard.RouteParameter.Type.BOOLEAN;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.admin.CephRelease;
-import io.spirula.common.admin.OptionDescription;
+import io.spirula.common.admin.OptionHelpFormatter;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.mgr.dashboard.account.Role.SecurityScope;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The REST endpoints for hosts and configuration options. Sources: dashboard/controllers/host.py,
  * cluster_configuration.py.
  */
-record HostAndConfigRoutes(ManagerRequestBridge manager, HostInventory hosts) {
+record HostAndConfigRoutes(HttpToManagerBridge manager, HostInventory hosts) {
     private static final List<String> SECTIONS = List.of("global", "mon", "mgr", "osd", "mds", "client");
     private static final RouteParameter HOST = RouteParameter.required("hostname", STRING, "the name of a host");
     private static final RouteParameter NAME = RouteParameter.required("name", STRING, "the name of an option");
@@ -70,7 +70,7 @@ record HostAndConfigRoutes(ManagerRequestBridge manager, HostInventory hosts) {
                 Json.list(daemons, d -> Json.object().put("type", d.type()).put("id", d.id()));
         return Json.object()
                 .put("hostname", name)
-                .put("ceph_version", CephRelease.LONG)
+                .put("ceph_version", ReportedCephVersion.LONG)
                 .put("services", services)
                 .put("addr", "")
                 .put("labels", List.of())
@@ -88,7 +88,7 @@ record HostAndConfigRoutes(ManagerRequestBridge manager, HostInventory hosts) {
 
     private List<Json> options(Iterable<Option> wanted) {
         Map<String, List<Object>> values = new HashMap<>();
-        for (MonitorState.CentralOption set : manager.state().options()) {
+        for (MonitorStateSnapshot.CentralConfigValue set : manager.state().options()) {
             values.computeIfAbsent(set.name(), n -> new ArrayList<>())
                     .add(Json.object().put("section", set.section()).put("value", set.value()));
         }
@@ -96,7 +96,7 @@ record HostAndConfigRoutes(ManagerRequestBridge manager, HostInventory hosts) {
         values.put("fsid", List.of(Json.object().put("section", "mgr").put("value", fsid)));
         List<Json> all = new ArrayList<>();
         for (Option option : wanted) {
-            Json json = OptionDescription.json(option);
+            Json json = OptionHelpFormatter.json(option);
             List<Object> set = values.get(option.name());
             all.add(set == null ? json : json.put("value", set).put("source", "mon"));
         }

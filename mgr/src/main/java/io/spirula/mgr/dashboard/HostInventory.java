@@ -1,6 +1,6 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.mgr.cluster.ClusterView;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ final class HostInventory {
         for (String name : cluster.monMap().monitors().keySet()) {
             add(hosts, cluster.metadata().ofMonitor(name), new Daemon("mon", name));
         }
-        for (int osd : OsdIds.existing(cluster.osdMap())) {
+        for (int osd : OsdIdParser.existing(cluster.osdMap())) {
             add(hosts, cluster.metadata().ofOsd(osd), new Daemon("osd", Integer.toString(osd)));
         }
         return hosts;

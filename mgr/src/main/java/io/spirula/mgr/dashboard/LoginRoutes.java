@@ -2,9 +2,9 @@ package io.spirula.mgr.dashboard;
 
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Clock;
 import io.spirula.mgr.dashboard.account.DashboardUser;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
 
 /** The REST endpoints for logging in and out. Source: dashboard/controllers/auth.py. */
 final class LoginRoutes {
-    private final ManagerRequestBridge manager;
+    private final HttpToManagerBridge manager;
     private final DashboardUserStore accounts;
     private final DashboardServerSettings settings;
     private final Clock clock;
@@ -28,7 +28,7 @@ final class LoginRoutes {
     private final Semaphore comparing = new Semaphore(1, true);
 
     LoginRoutes(
-            ManagerRequestBridge manager, DashboardUserStore accounts, DashboardServerSettings settings, Clock clock) {
+            HttpToManagerBridge manager, DashboardUserStore accounts, DashboardServerSettings settings, Clock clock) {
         this.manager = manager;
         this.accounts = accounts;
         this.settings = settings;
@@ -93,7 +93,7 @@ final class LoginRoutes {
     private static Json user(DashboardUser account) {
         return Json.object()
                 .put("username", account.username())
-                .put("permissions", CommandOutputs.object(account.permissions()))
+                .put("permissions", CommandOutputFormats.object(account.permissions()))
                 .put("sso", false)
                 .put("pwdUpdateRequired", account.mustChangePassword());
     }
@@ -106,7 +106,7 @@ final class LoginRoutes {
     }
 
     private Object logout(ApiCall call) {
-        Outcome outcome = manager.await(done -> {
+        CommandHandlerResult outcome = manager.await(done -> {
             accounts.logout(call.token());
             manager.monitor().commit(done);
         });

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP handler of the management API. Validates each request (method, token, permission, arguments) and dispatches
  * it to its route. Errors are JSON objects with the reason. Paths outside the API serve the dashboard's static files.
  */
-record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, ManagerRequestBridge manager)
+record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToManagerBridge manager)
         implements HttpServer.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
     private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");

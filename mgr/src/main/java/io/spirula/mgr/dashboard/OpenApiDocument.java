@@ -1,8 +1,8 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.admin.CephRelease;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +29,10 @@ final class OpenApiDocument {
                 .put("openapi", "3.0.3")
                 .put(
                         "info",
-                        Json.object().put("title", "Spirula management API").put("version", CephRelease.VERSION))
-                .put("paths", CommandOutputs.object(paths))
+                        Json.object()
+                                .put("title", "Spirula management API")
+                                .put("version", ReportedCephVersion.VERSION))
+                .put("paths", CommandOutputFormats.object(paths))
                 .put(
                         "components",
                         Json.object().put("securitySchemes", Json.object().put("token", bearer)));

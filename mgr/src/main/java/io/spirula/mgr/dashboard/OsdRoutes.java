@@ -10,12 +10,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdTree;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
@@ -37,7 +37,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The REST endpoints for OSDs and placement groups. Source: dashboard/controllers/osd.py. */
-record OsdRoutes(ManagerRequestBridge manager, PgMap pgMap) {
+record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
     private static final Set<String> MARKS = Set.of("out", "in", "down", "lost");
     private static final int MAX_PGS = 1000;
     private static final RouteParameter ID = RouteParameter.required("svc_id", INTEGER, "the number of an OSD");
@@ -85,7 +85,7 @@ record OsdRoutes(ManagerRequestBridge manager, PgMap pgMap) {
                 node.children().forEach(child -> hosts.put(child, dumped));
             }
         }
-        return Json.list(OsdIds.existing(map), osd -> {
+        return Json.list(OsdIdParser.existing(map), osd -> {
             Json stats = Json.object();
             Json history = Json.object();
             for (String rate : List.of("op_w", "op_in_bytes", "op_r", "op_out_bytes")) {
@@ -173,7 +173,7 @@ record OsdRoutes(ManagerRequestBridge manager, PgMap pgMap) {
 
     private Object one(ApiCall call) {
         long id = call.integer("svc_id", -1);
-        MonitorState state = manager.state();
+        MonitorStateSnapshot state = manager.state();
         int osd = (int) id;
         if (osd != id || !state.osdMap().exists(osd)) {
             throw ApiError.notFound("there is no osd." + id);
@@ -184,7 +184,8 @@ record OsdRoutes(ManagerRequestBridge manager, PgMap pgMap) {
                         "osd_metadata",
                         Json.object()
                                 .put("id", osd)
-                                .putAll(CommandOutputs.object(state.metadata().ofOsd(osd))))
+                                .putAll(CommandOutputFormats.object(
+                                        state.metadata().ofOsd(osd))))
                 .put("operational_status", "unmanaged");
     }
 

@@ -8,11 +8,11 @@ import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.control.PoolSpaceUsage;
-import io.spirula.common.control.ReadBalance;
-import io.spirula.common.maps.CrushDumpSink;
+import io.spirula.common.control.ReadBalanceScore;
+import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * The REST endpoints for pools, CRUSH rules and erasure code profiles. Sources: dashboard/controllers/pool.py,
  * crush_rule.py, erasure_code_profile.py.
  */
-record PoolRoutes(ManagerRequestBridge manager, PgMap pgMap, ReadBalance balance) {
+record PoolRoutes(HttpToManagerBridge manager, PgMap pgMap, ReadBalanceScore balance) {
     private static final RouteParameter NAME = RouteParameter.required("name", STRING, "a name");
     private static final RouteParameter POOL = RouteParameter.required("pool_name", STRING, "the name of a pool");
     private static final RouteParameter ATTRS =
@@ -117,7 +117,7 @@ record PoolRoutes(ManagerRequestBridge manager, PgMap pgMap, ReadBalance balance
     }
 
     /** Returns the JSON fields that {@code osd dump} has for a pool. Called on the reactor. */
-    static Map<String, Object> dump(OsdMap map, long id, ReadBalance balance) {
+    static Map<String, Object> dump(OsdMap map, long id, ReadBalanceScore balance) {
         PgPool pool = Objects.requireNonNull(map.pool(id));
         return JsonTreeFormatter.members(f -> {
             f.put("pool", id).put("pool_name", String.valueOf(map.poolName(id)));
@@ -148,7 +148,7 @@ record PoolRoutes(ManagerRequestBridge manager, PgMap pgMap, ReadBalance balance
         if (!call.text("attrs").isEmpty()) {
             members.keySet().retainAll(List.of((call.text("attrs") + ",pool_name").split(",")));
         }
-        return CommandOutputs.object(members);
+        return CommandOutputFormats.object(members);
     }
 
     static String ruleName(OsdMap map, PgPool pool) {
@@ -192,7 +192,7 @@ record PoolRoutes(ManagerRequestBridge manager, PgMap pgMap, ReadBalance balance
 
     /** Returns a rule as {@code osd crush rule dump} prints it. */
     static Object rule(CrushMap crush, int number) {
-        return ClusterMapJson.written(f -> new CrushDump(crush, new CrushDumpSink(f)).rule(number));
+        return ClusterMapJson.written(f -> new CrushDump(crush, new CrushDumpFormatterAdapter(f)).rule(number));
     }
 
     private Object rule(ApiCall call) {
@@ -290,7 +290,7 @@ record PoolRoutes(ManagerRequestBridge manager, PgMap pgMap, ReadBalance balance
     }
 
     private static Json profile(String name, Map<String, String> settings) {
-        Json profile = CommandOutputs.object(settings).put("name", name);
+        Json profile = CommandOutputFormats.object(settings).put("name", name);
         for (String number : List.of("k", "m")) {
             String value = settings.get(number);
             if (value != null) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * The REST endpoint for the multisite sync status of RGW. The path is that of Ceph 18's dashboard; the response format
  * is Spirula's own.
  */
-record RgwRoutes(ManagerRequestBridge manager, ServiceDaemonRegistry daemons) {
+record RgwRoutes(HttpToManagerBridge manager, ServiceDaemonRegistry daemons) {
     private static final ObjectMapper JSON = Jackson.mapper();
 
     void register(RouteTable routes) {

@@ -3,8 +3,8 @@ package io.spirula.mgr.dashboard;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import io.spirula.common.admin.http.ServerCertificate;
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
@@ -25,7 +25,7 @@ record TlsCertificateCommands(
     void register(CommandCatalog commands) {
         commands.on("dashboard create-self-signed-cert", c -> {
             create();
-            return Outcome.committed("", Bytes.of("Self-signed certificate created"));
+            return CommandHandlerResult.committed("", Bytes.of("Self-signed certificate created"));
         });
         commands.on(
                 "dashboard set-ssl-certificate",
@@ -46,11 +46,11 @@ record TlsCertificateCommands(
         store.put(DashboardServerSettings.KEY, Bytes.of(created.key()));
     }
 
-    private Outcome set(CommandCall call, String key, String done) {
+    private CommandHandlerResult set(CommandInvocation call, String key, String done) {
         invalidIf(
                 !call.input().utf8().contains("-----BEGIN ") || call.input().size() > MAX_BYTES,
                 "Please specify the PEM file with \"-i\" option; it has a line with -----BEGIN");
         store.put(key, call.input());
-        return Outcome.committed("", Bytes.of(done));
+        return CommandHandlerResult.committed("", Bytes.of(done));
     }
 }

@@ -1,15 +1,15 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.admin.OptionDescription;
+import io.spirula.common.admin.OptionHelpFormatter;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdTree;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushTree;
@@ -25,7 +25,7 @@ import java.util.Set;
  * The extra REST endpoints that the web UI of upstream Ceph's dashboard needs to run on this API. Most report that a
  * feature is absent. Sources: dashboard/controllers, dashboard/plugins.
  */
-record UpstreamUiRoutes(ManagerRequestBridge manager) {
+record UpstreamUiRoutes(HttpToManagerBridge manager) {
     void register(RouteTable routes) {
         Json features = Json.object();
         List.of("rbd", "mirroring", "iscsi", "cephfs", "rgw", "nfs").forEach(f -> features.put(f, false));
@@ -75,9 +75,9 @@ record UpstreamUiRoutes(ManagerRequestBridge manager) {
     private Object modules() {
         Set<String> enabled = manager.state().mgrMap().modules();
         List<Object> all = new ArrayList<>();
-        ManagerModules.ALWAYS_ON.forEach(m -> all.add(module(m, true, true)));
+        MgrModuleNames.ALWAYS_ON.forEach(m -> all.add(module(m, true, true)));
         enabled.forEach(m -> all.add(module(m, true, false)));
-        ManagerModules.OPTIONAL.stream()
+        MgrModuleNames.OPTIONAL.stream()
                 .filter(m -> !enabled.contains(m))
                 .forEach(m -> all.add(module(m, false, false)));
         return all;
@@ -99,10 +99,10 @@ record UpstreamUiRoutes(ManagerRequestBridge manager) {
             if (option.name().startsWith(start)) {
                 values.put(
                         option.name().substring(start.length()),
-                        OptionDescription.json(option.type(), option.defaultValue()));
+                        OptionHelpFormatter.json(option.type(), option.defaultValue()));
             }
         }
-        for (MonitorState.CentralOption set : manager.state().options()) {
+        for (MonitorStateSnapshot.CentralConfigValue set : manager.state().options()) {
             String name = set.name();
             if (name.startsWith(start)) {
                 values.put(name.substring(start.length()), set.value());
@@ -138,8 +138,8 @@ record UpstreamUiRoutes(ManagerRequestBridge manager) {
         }
         return Json.object()
                 .put("pool_names", map.poolNames().values())
-                .put("used_rules", CommandOutputs.object(byRule))
-                .put("used_profiles", CommandOutputs.object(byProfile))
+                .put("used_rules", CommandOutputFormats.object(byRule))
+                .put("used_profiles", CommandOutputFormats.object(byProfile))
                 .put("crush_rules_replicated", replicated)
                 .put("crush_rules_erasure", erasure)
                 .put("is_all_bluestore", false)

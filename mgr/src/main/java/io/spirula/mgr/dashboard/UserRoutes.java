@@ -7,7 +7,7 @@ import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.mgr.dashboard.account.DashboardUser;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The REST endpoints for users and roles. Source: dashboard/controllers/user.py and role.py. */
-record UserRoutes(ManagerRequestBridge manager, DashboardUserStore accounts) {
+record UserRoutes(HttpToManagerBridge manager, DashboardUserStore accounts) {
     private static final RouteParameter USER = RouteParameter.required("username", STRING, "the user's name");
     private static final RouteParameter ROLES =
             RouteParameter.optional("roles", ARRAY, "the names of at least one role");
@@ -58,7 +58,7 @@ record UserRoutes(ManagerRequestBridge manager, DashboardUserStore accounts) {
 
     private DashboardUser user(String name) {
         return orMissing(
-                manager.read(accounts::all).get(name), "User '" + CommandCall.shown(name) + "' does not exist");
+                manager.read(accounts::all).get(name), "User '" + CommandInvocation.shown(name) + "' does not exist");
     }
 
     private static Json role(String name) {

@@ -2,7 +2,7 @@ package io.spirula.mgr.health;
 
 import static io.spirula.common.config.MonConf.MON_PG_STUCK_THRESHOLD;
 
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
@@ -52,7 +52,7 @@ public final class PgStateChecks {
      * @param stuckSince null if the state is a problem at once. Otherwise the state is a problem only when it lasts,
      *     and this function returns when the PG was last free of it.
      */
-    private record StateRule(
+    private record StateToHealthCheckRule(
             long state,
             CheckType consequence,
             boolean inverted,
@@ -67,24 +67,28 @@ public final class PgStateChecks {
     }
 
     /** The mapping from PG states to health checks, in the order of the state bits. */
-    private static final List<StateRule> RULES = List.of(
-            new StateRule(PgState.ACTIVE, CheckType.UNAVAILABLE, true, PgStats.StateTimestamps::active),
-            new StateRule(PgState.DOWN, CheckType.UNAVAILABLE, false, null),
-            new StateRule(PgState.RECOVERY_UNFOUND, CheckType.DAMAGED, false, null),
-            new StateRule(PgState.BACKFILL_UNFOUND, CheckType.DAMAGED, false, null),
-            new StateRule(PgState.DEGRADED, CheckType.DEGRADED, false, null),
-            new StateRule(PgState.INCONSISTENT, CheckType.DAMAGED, false, null),
-            new StateRule(PgState.PEERING, CheckType.UNAVAILABLE, false, PgStateChecks::lastPeeredOrActive),
-            new StateRule(PgState.INCOMPLETE, CheckType.UNAVAILABLE, false, null),
-            new StateRule(PgState.STALE, CheckType.UNAVAILABLE, false, PgStats.StateTimestamps::unstale),
-            new StateRule(PgState.BACKFILL_TOOFULL, CheckType.BACKFILL_FULL, false, null),
-            new StateRule(PgState.UNDERSIZED, CheckType.DEGRADED, false, PgStats.StateTimestamps::fullsized),
-            new StateRule(PgState.RECOVERY_TOOFULL, CheckType.RECOVERY_FULL, false, null),
-            new StateRule(PgState.SNAPTRIM_ERROR, CheckType.DAMAGED, false, null));
+    private static final List<StateToHealthCheckRule> RULES = List.of(
+            new StateToHealthCheckRule(PgState.ACTIVE, CheckType.UNAVAILABLE, true, PgStats.StateTimestamps::active),
+            new StateToHealthCheckRule(PgState.DOWN, CheckType.UNAVAILABLE, false, null),
+            new StateToHealthCheckRule(PgState.RECOVERY_UNFOUND, CheckType.DAMAGED, false, null),
+            new StateToHealthCheckRule(PgState.BACKFILL_UNFOUND, CheckType.DAMAGED, false, null),
+            new StateToHealthCheckRule(PgState.DEGRADED, CheckType.DEGRADED, false, null),
+            new StateToHealthCheckRule(PgState.INCONSISTENT, CheckType.DAMAGED, false, null),
+            new StateToHealthCheckRule(
+                    PgState.PEERING, CheckType.UNAVAILABLE, false, PgStateChecks::lastPeeredOrActive),
+            new StateToHealthCheckRule(PgState.INCOMPLETE, CheckType.UNAVAILABLE, false, null),
+            new StateToHealthCheckRule(PgState.STALE, CheckType.UNAVAILABLE, false, PgStats.StateTimestamps::unstale),
+            new StateToHealthCheckRule(PgState.BACKFILL_TOOFULL, CheckType.BACKFILL_FULL, false, null),
+            new StateToHealthCheckRule(
+                    PgState.UNDERSIZED, CheckType.DEGRADED, false, PgStats.StateTimestamps::fullsized),
+            new StateToHealthCheckRule(PgState.RECOVERY_TOOFULL, CheckType.RECOVERY_FULL, false, null),
+            new StateToHealthCheckRule(PgState.SNAPTRIM_ERROR, CheckType.DAMAGED, false, null));
 
     private static final long HEALTHY = PgState.ACTIVE;
-    private static final long BAD =
-            RULES.stream().filter(r -> !r.inverted).mapToLong(StateRule::state).reduce(0, (a, b) -> a | b);
+    private static final long BAD = RULES.stream()
+            .filter(r -> !r.inverted)
+            .mapToLong(StateToHealthCheckRule::state)
+            .reduce(0, (a, b) -> a | b);
 
     /** The PGs that raise one health check: their number by state, and detail lines for some of them. */
     private static final class AffectedPgs {
@@ -117,7 +121,7 @@ public final class PgStateChecks {
 
     private void checkPg(PgId pg, PgStats stats) {
         for (int i = 0; i < RULES.size(); i++) {
-            StateRule rule = RULES.get(i);
+            StateToHealthCheckRule rule = RULES.get(i);
             if (!rule.applies(stats.state()) || !isStuck(rule, stats)) {
                 continue;
             }
@@ -129,7 +133,7 @@ public final class PgStateChecks {
         }
     }
 
-    private boolean isStuck(StateRule rule, PgStats stats) {
+    private boolean isStuck(StateToHealthCheckRule rule, PgStats stats) {
         if (rule.stuckSince == null) {
             return true;
         }
@@ -139,10 +143,10 @@ public final class PgStateChecks {
         return !stillMoving && since.isBefore(cutoff);
     }
 
-    private String line(PgId pg, PgStats stats, StateRule rule) {
+    private String line(PgId pg, PgStats stats, StateToHealthCheckRule rule) {
         StringBuilder line = new StringBuilder("pg ").append(pg);
         String state = PgState.names(stats.state());
-        String acting = OsdIds.members(stats.mapping().acting());
+        String acting = OsdIdParser.members(stats.mapping().acting());
         if (rule.stuckSince == null) {
             line.append(" is ").append(state).append(", acting ").append(acting);
             long unfound = stats.stats().get(ObjectStats.Counter.OBJECTS_UNFOUND);

@@ -9,7 +9,7 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_POOL_NO_APP;
 import static io.spirula.common.config.MonConf.MON_WARN_ON_TOO_FEW_OSDS;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_SIZE;
 
-import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.control.HealthWarningFactory;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
@@ -76,7 +76,7 @@ public record PoolHealth(HealthCheckInput input, Consumer<HealthCheck> checks) {
                         + pool.pgpNumTarget());
             }
         });
-        HealthWarnings.ifAny(checks, "SMALLER_PGP_NUM", details.size() + " pools have pg_num > pgp_num", details);
+        HealthWarningFactory.ifAny(checks, "SMALLER_PGP_NUM", details.size() + " pools have pg_num > pgp_num", details);
     }
 
     /**

@@ -6,11 +6,11 @@ import static io.spirula.common.config.MonConf.MON_WARN_PG_NOT_SCRUBBED_RATIO;
 import static io.spirula.common.config.ScrubConf.OSD_DEEP_SCRUB_INTERVAL;
 import static io.spirula.common.config.ScrubConf.OSD_SCRUB_MAX_INTERVAL;
 
-import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.control.HealthWarningFactory;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.pg.ScrubHistory;
+import io.spirula.common.pg.LastScrubStamps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public record ScrubHealth(HealthCheckInput input, Consumer<HealthCheck> checks) 
         double ratio = input.config().get(MON_WARN_PG_NOT_SCRUBBED_RATIO);
         double interval = input.config().get(OSD_SCRUB_MAX_INTERVAL).toMillis() / 1e3;
         health.overdue(
-                "PG_NOT_SCRUBBED", "scrubbed", ratio, "scrub_max_interval", interval, ScrubHistory::lastScrubStamp);
+                "PG_NOT_SCRUBBED", "scrubbed", ratio, "scrub_max_interval", interval, LastScrubStamps::lastScrubStamp);
         ratio = input.config().get(MON_WARN_PG_NOT_DEEP_SCRUBBED_RATIO);
         interval = input.config().get(OSD_DEEP_SCRUB_INTERVAL).toMillis() / 1e3;
         health.overdue(
@@ -39,7 +39,7 @@ public record ScrubHealth(HealthCheckInput input, Consumer<HealthCheck> checks) 
                 ratio,
                 "deep_scrub_interval",
                 interval,
-                ScrubHistory::lastDeepScrubStamp);
+                LastScrubStamps::lastDeepScrubStamp);
     }
 
     private void repairs() {
@@ -50,7 +50,7 @@ public record ScrubHealth(HealthCheckInput input, Consumer<HealthCheck> checks) 
                 details.add("osd." + osd + " had " + stat.shardsRepaired() + " reads repaired");
             }
         });
-        HealthWarnings.ifAny(
+        HealthWarningFactory.ifAny(
                 checks, "OSD_TOO_MANY_REPAIRS", "Too many repaired reads on " + details.size() + " OSDs", details);
     }
 
@@ -65,7 +65,7 @@ public record ScrubHealth(HealthCheckInput input, Consumer<HealthCheck> checks) 
             double ratio,
             String poolOption,
             double interval,
-            Function<ScrubHistory, Instant> last) {
+            Function<LastScrubStamps, Instant> last) {
         if (ratio <= 0) {
             return;
         }

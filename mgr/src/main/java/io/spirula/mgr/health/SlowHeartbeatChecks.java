@@ -97,7 +97,7 @@ public record SlowHeartbeatChecks(HealthCheckInput input, Consumer<HealthCheck> 
     private String where(int osd) {
         String level = input.config().get(MON_OSD_REPORTER_SUBTREE_LEVEL);
         TreeSet<String> above = new TreeSet<>();
-        for (AbstractCrushMap.Location at : input.map().crushMap().fullLocation(osd)) {
+        for (AbstractCrushMap.AncestorBucket at : input.map().crushMap().fullLocation(osd)) {
             if (!at.type().equals("root") && !at.type().equals(level)) {
                 above.add(at.name());
             }

@@ -1,7 +1,7 @@
 package io.spirula.mgr.module;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -17,5 +17,5 @@ public interface AsyncModuleCommandHandler {
      *
      * @param allowed tests whether the sender's caps permit the command with the given arguments, such as a pool
      */
-    void handle(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply);
+    void handle(CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply);
 }

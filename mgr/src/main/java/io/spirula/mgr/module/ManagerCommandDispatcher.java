@@ -3,17 +3,17 @@ package io.spirula.mgr.module;
 import static io.spirula.common.control.CommandPreconditions.orInvalid;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import java.time.DateTimeException;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +32,7 @@ public final class ManagerCommandDispatcher {
 
     private final CommandCatalog catalog;
     private final ModuleRegistry modules;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final LogRateLimiter failures;
     private final CommandTable table = new CommandTable();
     private final Map<String, AsyncModuleCommandHandler> delegated = new HashMap<>();
@@ -43,7 +43,7 @@ public final class ManagerCommandDispatcher {
      * @param catalog holds the handlers of the commands that belong to no module; the modules add their own
      */
     public ManagerCommandDispatcher(
-            CommandCatalog catalog, ModuleRegistry modules, MonitorClient monitor, Clock clock) {
+            CommandCatalog catalog, ModuleRegistry modules, LocalMonitorClient monitor, Clock clock) {
         this.catalog = catalog;
         this.modules = modules;
         this.monitor = monitor;
@@ -67,29 +67,31 @@ public final class ManagerCommandDispatcher {
      *
      * @param allowed tests whether the sender's caps permit the command with the given arguments, such as a pool
      */
-    public void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+    public void run(
+            CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply) {
         monitor.runChargedTo(call.sender().name(), () -> {
-            Outcome refusal;
+            CommandHandlerResult refusal;
             try {
                 dispatch(call, allowed, reply);
                 return;
             } catch (CommandException r) {
-                refusal = Outcome.refused(r.errno(), r.text());
+                refusal = CommandHandlerResult.refused(r.errno(), r.text());
             } catch (IllegalArgumentException | ArithmeticException | DateTimeException | MalformedInput e) {
                 // The command refused an argument that its signature allows.
-                refusal = Outcome.refused(Errno.EINVAL, "invalid argument: " + e.getMessage());
+                refusal = CommandHandlerResult.refused(Errno.EINVAL, "invalid argument: " + e.getMessage());
             } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
                 failures.log(call.sender().name(), line -> LOG.error(line, e), () -> call.prefix() + " failed");
-                refusal = Outcome.refused(Errno.EIO, "internal error, see the monitor's log");
+                refusal = CommandHandlerResult.refused(Errno.EIO, "internal error, see the monitor's log");
             }
             monitor.discard();
             reply.accept(shown(call, refusal));
         });
     }
 
-    private void dispatch(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+    private void dispatch(
+            CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply) {
         CommandTable.Command command = orInvalid(table.find(call), "command not known");
-        String module = ManagerModules.moduleOf(call.prefix());
+        String module = MgrModuleNames.moduleOf(call.prefix());
         String failure = modules.failure(module);
         refuseIf(
                 failure != null,
@@ -101,7 +103,8 @@ public final class ManagerCommandDispatcher {
             later.handle(call, allowed, reply);
             return;
         }
-        Outcome outcome = mismatch == null ? command.handler().handle(call) : withoutChanges(command, call, mismatch);
+        CommandHandlerResult outcome =
+                mismatch == null ? command.handler().handle(call) : withoutChanges(command, call, mismatch);
         if (outcome.result() < 0) {
             monitor.discard();
         }
@@ -113,7 +116,7 @@ public final class ManagerCommandDispatcher {
      * report the same specific error as Ceph. If the handler tries a change or crashes, the command fails with EINVAL
      * and the text {@code mismatch}.
      */
-    private Outcome withoutChanges(CommandTable.Command command, CommandCall call, String mismatch) {
+    private CommandHandlerResult withoutChanges(CommandTable.Command command, CommandInvocation call, String mismatch) {
         CommandException refusal = new CommandException(Errno.EINVAL, mismatch);
         try {
             return monitor.withoutChanges(refusal, () -> command.handler().handle(call));
@@ -125,9 +128,9 @@ public final class ManagerCommandDispatcher {
         }
     }
 
-    private static Outcome shown(CommandCall call, Outcome outcome) {
+    private static CommandHandlerResult shown(CommandInvocation call, CommandHandlerResult outcome) {
         return outcome.result() < 0 && call.hasUnprintableArgument()
-                ? outcome.withText(CommandCall.shown(outcome.text()))
+                ? outcome.withText(CommandInvocation.shown(outcome.text()))
                 : outcome;
     }
 }

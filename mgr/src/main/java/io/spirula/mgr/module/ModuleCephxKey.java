@@ -3,10 +3,10 @@ package io.spirula.mgr.module;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.config.Config;
-import io.spirula.common.mgrlink.ModuleClient;
-import io.spirula.common.mgrlink.MonitorChange;
+import io.spirula.common.mgrlink.MgrModuleIdentity;
+import io.spirula.common.mgrlink.MonitorStateChange;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cephx key with which a manager module connects to the cluster as a client. The monitor creates it on first use.
  */
-public record ModuleCephxKey(ClusterView cluster, MonitorClient monitor, ModuleClient client) {
+public record ModuleCephxKey(ClusterView cluster, LocalMonitorClient monitor, MgrModuleIdentity client) {
     private @Nullable EntityAuth known() {
         return cluster.state().keys().get(client.entity());
     }
@@ -32,7 +32,7 @@ public record ModuleCephxKey(ClusterView cluster, MonitorClient monitor, ModuleC
      */
     public CompletableFuture<?> created() {
         return client.needsNewKey(known())
-                ? monitor.submit(new MonitorChange.CreateKey(client))
+                ? monitor.submit(new MonitorStateChange.CreateModuleCephxKey(client))
                 : CompletableFuture.allOf();
     }
 

@@ -1,11 +1,11 @@
 package io.spirula.mgr.module;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,8 @@ public final class ModuleCommandQueue {
     private static final int COMMAND_BYTES = 4 << 10;
     private static final int WORD_BYTES = 64;
 
-    private record QueuedCommand(long bytes, Supplier<CompletableFuture<Outcome>> work, Consumer<Outcome> reply) {}
+    private record QueuedCommand(
+            long bytes, Supplier<CompletableFuture<CommandHandlerResult>> work, Consumer<CommandHandlerResult> reply) {}
 
     private static final class SenderQueue {
         final ArrayDeque<QueuedCommand> waiting = new ArrayDeque<>();
@@ -34,7 +35,7 @@ public final class ModuleCommandQueue {
     }
 
     private final Reactor reactor;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final int runningMax;
     private final Map<EntityName, SenderQueue> shares = new TreeMap<>();
 
@@ -43,7 +44,7 @@ public final class ModuleCommandQueue {
      *
      * @param runningMax the maximum number of commands of one cephx entity that run concurrently
      */
-    public ModuleCommandQueue(Reactor reactor, MonitorClient monitor, int runningMax) {
+    public ModuleCommandQueue(Reactor reactor, LocalMonitorClient monitor, int runningMax) {
         this.reactor = reactor;
         this.monitor = monitor;
         this.runningMax = runningMax;
@@ -53,7 +54,10 @@ public final class ModuleCommandQueue {
      * Queues a command, or rejects it if its sender has too many queued. The future of {@code work} may complete on any
      * thread, but must not fail.
      */
-    public void submit(CommandCall call, Supplier<CompletableFuture<Outcome>> work, Consumer<Outcome> reply) {
+    public void submit(
+            CommandInvocation call,
+            Supplier<CompletableFuture<CommandHandlerResult>> work,
+            Consumer<CommandHandlerResult> reply) {
         EntityName key = call.sender().name();
         long bytes = call.words().stream()
                         .mapToLong(word -> 2L * word.length() + WORD_BYTES)
@@ -62,9 +66,10 @@ public final class ModuleCommandQueue {
                 + COMMAND_BYTES;
         SenderQueue share = shares.getOrDefault(key, new SenderQueue());
         if (bytes > BYTES_OF_A_KEY_MAX) {
-            reply.accept(Outcome.refused(Errno.E2BIG, "the command is too large"));
+            reply.accept(CommandHandlerResult.refused(Errno.E2BIG, "the command is too large"));
         } else if (share.bytes + bytes > BYTES_OF_A_KEY_MAX) {
-            reply.accept(Outcome.refused(Errno.EAGAIN, "too many commands of this key are waiting, try again"));
+            reply.accept(
+                    CommandHandlerResult.refused(Errno.EAGAIN, "too many commands of this key are waiting, try again"));
         } else {
             shares.put(key, share);
             share.bytes += bytes;
@@ -80,7 +85,7 @@ public final class ModuleCommandQueue {
         } else if (!share.waiting.isEmpty() && share.running.size() < runningMax) {
             QueuedCommand job = share.waiting.remove();
             share.running.add(job);
-            Consumer<Outcome> end = outcome -> reactor.execute(() -> {
+            Consumer<CommandHandlerResult> end = outcome -> reactor.execute(() -> {
                 if (share.running.remove(job)) {
                     share.bytes -= job.bytes;
                     advance(key, share);
@@ -95,7 +100,7 @@ public final class ModuleCommandQueue {
      * Replies to all queued and running commands with {@code answer}. The later results of the running commands are
      * ignored.
      */
-    public void abort(Outcome answer) {
+    public void abort(CommandHandlerResult answer) {
         List<QueuedCommand> all = new ArrayList<>();
         for (SenderQueue share : shares.values()) {
             all.addAll(share.running);

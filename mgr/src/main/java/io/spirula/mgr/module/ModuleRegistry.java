@@ -1,11 +1,11 @@
 package io.spirula.mgr.module;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.message.mon.LogEntry;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ public final class ModuleRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(ModuleRegistry.class);
 
     private final Reactor reactor;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final Consumer<Throwable> observer;
     private final Map<String, ManagerModule> modules = new LinkedHashMap<>();
 
@@ -37,7 +37,7 @@ public final class ModuleRegistry {
     private final SortedMap<String, String> failures = new TreeMap<>();
 
     /** @param observer receives each error that stops a module */
-    public ModuleRegistry(Reactor reactor, MonitorClient monitor, Consumer<Throwable> observer) {
+    public ModuleRegistry(Reactor reactor, LocalMonitorClient monitor, Consumer<Throwable> observer) {
         this.observer = observer;
         this.reactor = reactor;
         this.monitor = monitor;
@@ -79,7 +79,7 @@ public final class ModuleRegistry {
     }
 
     private void fail(String name, Throwable error) {
-        String text = CommandCall.shown(error.toString());
+        String text = CommandInvocation.shown(error.toString());
         failures.put(name, text);
         observer.accept(error);
         LOG.error("module {} has failed and is stopped", name, error);

@@ -3,17 +3,18 @@ package io.spirula.mgr.osd;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.TreeSet;
  * The commands that check whether OSDs can be stopped or destroyed without losing data. Also has the commands that
  * remove an OSD only if that check passes. Source of their answers: mgr/DaemonServer.cc.
  */
-public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap) {
+public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor, PgMap pgMap) {
     public void register(CommandCatalog commands) {
         commands.on("osd destroy", c -> destroyOrPurge(c, false));
         commands.on("osd purge", c -> destroyOrPurge(c, true));
@@ -36,13 +37,13 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         invalidIf(ids.isEmpty(), "must specify one or more OSDs");
         for (String id : ids) {
             invalidIf(
-                    !OsdIds.isAll(id) && !OsdIds.isOne(id),
+                    !OsdIdParser.isAll(id) && !OsdIdParser.isOne(id),
                     "Expected option value to be integer, got '" + id + "'invalid osd id '" + id + "'");
         }
-        return new TreeSet<>(OsdIds.all(ids, cluster.osdMap()));
+        return new TreeSet<>(OsdIdParser.all(ids, cluster.osdMap()));
     }
 
-    private Outcome okToStop(CommandCall call) {
+    private CommandHandlerResult okToStop(CommandInvocation call) {
         TreeSet<Integer> osds = osds(call.strings("ids"));
         int most = (int) call.integer("max", osds.size());
         OsdMap map = cluster.osdMap();
@@ -54,7 +55,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         String format = call.format().equals("plain") ? "json" : call.format();
         Bytes output = Bytes.concat(List.of(Json.render(json, format), Bytes.of("\n")));
         if (offline.isOk()) {
-            return Outcome.output(output);
+            return CommandHandlerResult.output(output);
         }
         int unknown = offline.count(OkToStopReport.PgImpact.UNKNOWN_PGS);
         int notOk = offline.count(OkToStopReport.PgImpact.NOT_OK);
@@ -62,7 +63,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
                 ? "unsafe to stop osd(s) at this time (" + notOk + " PGs are or would become offline)"
                 : unknown + " pgs have unknown state; cannot draw any conclusions";
         int errno = unknown == 0 ? Errno.EBUSY : Errno.EAGAIN;
-        return new Outcome(-errno, text, output, false);
+        return new CommandHandlerResult(-errno, text, output, false);
     }
 
     /**
@@ -83,7 +84,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         }
 
         private static String about(List<Integer> osds, String reason) {
-            return osds.isEmpty() ? "" : "OSD(s) " + CommandOutputs.joined(osds) + " " + reason;
+            return osds.isEmpty() ? "" : "OSD(s) " + CommandOutputFormats.joined(osds) + " " + reason;
         }
 
         /** Returns the answer to {@code osd safe-to-destroy}. */
@@ -153,22 +154,22 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         refuseIf(!sorted.trouble().isEmpty(), sorted.errno(), sorted.trouble() + advice);
     }
 
-    private Outcome safeToDestroy(CommandCall call) {
+    private CommandHandlerResult safeToDestroy(CommandInvocation call) {
         SafeToDestroyReport sorted = verdict(call.strings("ids"));
         if (!call.format().equals("plain")) {
             return Json.answer(call, sorted.json());
         }
         requireSafe(sorted, "");
-        return Outcome.text("OSD(s) " + CommandOutputs.joined(sorted.safe)
+        return CommandHandlerResult.text("OSD(s) " + CommandOutputFormats.joined(sorted.safe)
                 + " are safe to destroy without reducing data durability.");
     }
 
-    private Outcome destroyOrPurge(CommandCall call, boolean purge) {
+    private CommandHandlerResult destroyOrPurge(CommandInvocation call, boolean purge) {
         call.require("id");
-        int osd = OsdIds.of(call);
+        int osd = OsdIdParser.of(call);
         OsdMap map = cluster.osdMap();
         if (!map.exists(osd)) {
-            return Outcome.text("osd." + osd + " does not exist");
+            return CommandHandlerResult.text("osd." + osd + " does not exist");
         }
         if (!call.flag("force") && !call.flag("yes_i_really_mean_it")) {
             String advice = "\nYou can proceed by passing --force, but be warned that this will likely"
@@ -178,6 +179,6 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
         monitor.stageCommand(
                 purge ? "osd purge-actual" : "osd destroy-actual", Map.of("id", osd, "yes_i_really_mean_it", true));
-        return Outcome.committed((purge ? "purged" : "destroyed") + " osd." + osd);
+        return CommandHandlerResult.committed((purge ? "purged" : "destroyed") + " osd." + osd);
     }
 }

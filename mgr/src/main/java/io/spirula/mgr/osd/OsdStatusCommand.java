@@ -1,8 +1,8 @@
 package io.spirula.mgr.osd;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
@@ -20,20 +20,20 @@ import java.util.TreeSet;
 public record OsdStatusCommand(ClusterView cluster, PgMap pgMap) {
 
     /** Returns the table of {@code ceph osd status}. Like the module of Ceph Pacific, ignores the requested format. */
-    public Outcome handle(CommandCall call) {
+    public CommandHandlerResult handle(CommandInvocation call) {
         OsdMap map = cluster.osdMap();
         CrushMap crush = map.crushMap();
         String bucket = call.string("bucket", "");
         Integer root = crush.itemId(bucket);
         if (call.has("bucket") && root == null) {
             // As in pacific, the number is positive, so tools do not print the name of an error.
-            return new Outcome(2, "", Bytes.of("Bucket '" + bucket + "' not found\n"), false);
+            return new CommandHandlerResult(2, "", Bytes.of("Bucket '" + bucket + "' not found\n"), false);
         }
         Set<Integer> wanted = root == null ? Set.of() : new HashSet<>(crush.leaves(root));
         TextTable table = new TextTable(
                         "ID", "HOST", "USED", "AVAIL", "WR OPS", "WR DATA", "RD OPS", "RD DATA", "STATE")
                 .right(0, 2, 3, 4, 5, 6, 7);
-        for (int osd : OsdIds.existing(map, o -> root == null || wanted.contains(o))) {
+        for (int osd : OsdIdParser.existing(map, o -> root == null || wanted.contains(o))) {
             var stat = pgMap.osds().get(osd);
             StoreStatfs space = stat == null ? StoreStatfs.ZERO : stat.statfs();
             table.row(
@@ -48,6 +48,6 @@ public record OsdStatusCommand(ClusterView cluster, PgMap pgMap) {
                     "0",
                     String.join(",", new TreeSet<>(OsdState.names(map.osd(osd).state()))));
         }
-        return Outcome.output(table.toString().replace("\n", "  \n"));
+        return CommandHandlerResult.output(table.toString().replace("\n", "  \n"));
     }
 }

@@ -1,12 +1,12 @@
 package io.spirula.mgr.osd;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.ClusterUsageSummary;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.format.TextTable;
@@ -37,30 +37,30 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
         return pgMap;
     }
 
-    private Outcome perf(CommandCall call) {
+    private CommandHandlerResult perf(CommandInvocation call) {
         TextTable t = new TextTable("osd", "commit_latency(ms)", "apply_latency(ms)").right(0, 1, 2);
         List<Object> infos = new ArrayList<>();
         map().osds().reversed().forEach((osd, s) -> {
             t.row(osd, s.commitLatencyMs(), s.applyLatencyMs());
             infos.add(Json.object().put("id", osd).put("perf_stats", PgJson.latencies(s)));
         });
-        return CommandOutputs.of(call, t::toString, () -> ready("osdstats", "osd_perf_infos", infos));
+        return CommandOutputFormats.of(call, t::toString, () -> ready("osdstats", "osd_perf_infos", infos));
     }
 
     private static Json ready(String name, String listName, List<Object> list) {
         return Json.object().put("pg_ready", true).put(name, Json.object().put(listName, list));
     }
 
-    private Outcome blockedBy(CommandCall call) {
+    private CommandHandlerResult blockedBy(CommandInvocation call) {
         TreeMap<Integer, Integer> counts = new TreeMap<>();
         map().pgs().values().forEach(s -> s.blockedBy().forEach(o -> counts.merge(o, 1, Integer::sum)));
         TextTable t = new TextTable("osd", "num_blocked").right(0, 1);
         counts.forEach((osd, n) -> t.row(osd, n));
-        List<Object> infos = CommandOutputs.pairs(counts, "id", "num_blocked");
-        return CommandOutputs.of(call, t::toString, () -> ready("osd_blocked_by", "osd_blocked_by_infos", infos));
+        List<Object> infos = CommandOutputFormats.pairs(counts, "id", "num_blocked");
+        return CommandOutputFormats.of(call, t::toString, () -> ready("osd_blocked_by", "osd_blocked_by_infos", infos));
     }
 
-    private Outcome poolStats(CommandCall call) {
+    private CommandHandlerResult poolStats(CommandInvocation call) {
         OsdMap osdmap = cluster.osdMap();
         Set<Long> ids = call.has("pool_name")
                 ? Set.of(PoolLookup.named(osdmap, call.string("pool_name")).id())
@@ -69,7 +69,7 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
             return Json.answer(call, Json.list(ids, id -> poolStatsJson(osdmap, id)));
         }
         if (ids.isEmpty()) {
-            return Outcome.text("there are no pools!");
+            return CommandHandlerResult.text("there are no pools!");
         }
         StringBuilder out = new StringBuilder();
         for (long id : ids) {
@@ -88,7 +88,7 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
                     .forEach(l -> out.append("  ").append(l).append('\n'));
             out.append('\n');
         }
-        return Outcome.output(out.toString());
+        return CommandHandlerResult.output(out.toString());
     }
 
     private Json poolStatsJson(OsdMap osdmap, long id) {
@@ -111,11 +111,12 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
                 .put("client_io_rate", client);
     }
 
-    private Outcome df(CommandCall call) {
+    private CommandHandlerResult df(CommandInvocation call) {
         String filter = call.string("filter", "");
         boolean byClass = call.string("filter_by", "").equals("class");
         OsdDf table = new OsdDf(cluster.osdMap(), map(), filter, byClass);
         boolean tree = call.string("output_method", "plain").equals("tree");
-        return CommandOutputs.of(call, () -> table.text(tree), () -> ClusterMapJson.dumped(f -> table.dump(tree, f)));
+        return CommandOutputFormats.of(
+                call, () -> table.text(tree), () -> ClusterMapJson.dumped(f -> table.dump(tree, f)));
     }
 }

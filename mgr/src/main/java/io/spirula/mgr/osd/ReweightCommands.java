@@ -7,12 +7,12 @@ import static io.spirula.common.config.MonConf.MON_REWEIGHT_MIN_PGS_PER_OSD;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PgDistributionStats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
@@ -21,7 +21,7 @@ import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  * The commands that reduce the weight of OSDs with too much data or too many placement groups. Source: mon/PGMap.cc,
  * reweight::by_utilization.
  */
-public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, Config config) {
+public record ReweightCommands(ClusterView cluster, LocalMonitorClient monitor, PgMap pgMap, Config config) {
     private static final String FAILED = "\nFAILED reweight-by-pg";
 
     public void register(CommandCatalog commands) {
@@ -55,7 +55,7 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
 
     private record WeightChange(int osd, int weight, int newWeight) {}
 
-    private Outcome reweight(CommandCall call, boolean byPgs, boolean dry) {
+    private CommandHandlerResult reweight(CommandInvocation call, boolean byPgs, boolean dry) {
         OsdMap map = cluster.osdMap();
         List<Long> pools = new ArrayList<>();
         for (String name : new LinkedHashSet<>(call.strings("pools"))) {
@@ -92,7 +92,7 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
                 .put("overload_utilization", threshold)
                 .put("reweights", Json.list(changes, ReweightCommands::json))
                 .put("utilization", spread.json(true));
-        Outcome shown = CommandOutputs.of(
+        CommandHandlerResult shown = CommandOutputFormats.of(
                 call,
                 () -> spread.text(true) + "\n" + text(overload, maxChange, maxOsds, loads, threshold, changes),
                 () -> json);
@@ -103,7 +103,7 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
                 .map(c -> "\"" + c.osd + "\": \"" + c.newWeight + "\"")
                 .collect(Collectors.joining(", ", "{", "}"));
         monitor.stageCommand("osd reweightn", Map.of("weights", weights));
-        return Outcome.committed("SUCCESSFUL reweight-by-pg", shown.output());
+        return CommandHandlerResult.committed("SUCCESSFUL reweight-by-pg", shown.output());
     }
 
     private static Json json(WeightChange c) {

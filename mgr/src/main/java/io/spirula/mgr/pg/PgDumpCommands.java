@@ -1,12 +1,12 @@
 package io.spirula.mgr.pg;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterUsageSummary;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.TableColumns;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.format.NumberFormats;
@@ -51,14 +51,14 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
         return pgMap;
     }
 
-    private Outcome stat(CommandCall call) {
+    private CommandHandlerResult stat(CommandInvocation call) {
         if (call.format().equals("plain")) {
-            return Outcome.output(usage().oneLine() + "\n");
+            return CommandHandlerResult.output(usage().oneLine() + "\n");
         }
         StoreStatfs space = usage().space();
         ObjectStats total = map().total();
         Json json = Json.object()
-                .put("num_pg_by_state", CommandOutputs.pairs(map().states(), "name", "num"))
+                .put("num_pg_by_state", CommandOutputFormats.pairs(map().states(), "name", "num"))
                 .put("num_pgs", map().pgs().size())
                 .put("num_bytes", total.get(Counter.BYTES))
                 .put("total_bytes", space.total())
@@ -68,20 +68,20 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
         return Json.answer(call, Json.object().put("pg_ready", true).put("pg_summary", json));
     }
 
-    private Outcome dump(CommandCall call) {
+    private CommandHandlerResult dump(CommandInvocation call) {
         List<String> what = new ArrayList<>(new TreeSet<>(call.strings("dumpcontents")));
         if (what.isEmpty()) {
             what.add("all");
         }
         return call.format().equals("plain")
-                ? Outcome.output(text(what)).withText("dumped " + String.join(",", what))
+                ? CommandHandlerResult.output(text(what)).withText("dumped " + String.join(",", what))
                 : json(call, what);
     }
 
-    private Outcome json(CommandCall call, List<String> what) {
+    private CommandHandlerResult json(CommandInvocation call, List<String> what) {
         Json dumped = Json.object().put("pg_ready", true).putAll(PgJson.dump(map(), cluster.osdMap(), what));
         String format = call.format().equals("plain") ? "json" : call.format();
-        return Outcome.output(Json.render(dumped, format)).withText("dumped " + String.join(",", what));
+        return CommandHandlerResult.output(Json.render(dumped, format)).withText("dumped " + String.join(",", what));
     }
 
     private String text(List<String> what) {
@@ -154,7 +154,7 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
                     .filter(p -> p.mapping().upPrimary() == osd)
                     .count();
             List<String> cells = spaceCells(osd.toString(), s.statfs());
-            cells.add(OsdIds.members(s.heartbeatPeers()));
+            cells.add(OsdIdParser.members(s.heartbeatPeers()));
             cells.add(Integer.toString(pgs.getOrDefault(osd, 0)));
             cells.add(Long.toString(primaries));
             t.row(cells);

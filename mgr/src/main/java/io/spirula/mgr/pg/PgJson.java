@@ -1,7 +1,7 @@
 package io.spirula.mgr.pg;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.maps.OsdMap;
@@ -180,7 +180,7 @@ public final class PgJson {
                                 e -> Json.object()
                                         .put("osd", e.getKey())
                                         .put("seq", e.getValue().sequence())))
-                .put("num_pg_by_state", CommandOutputs.pairs(map.states(), "state", "num"))
+                .put("num_pg_by_state", CommandOutputFormats.pairs(map.states(), "state", "num"))
                 .put("num_pg_by_osd", pgsByOsd(map));
     }
 

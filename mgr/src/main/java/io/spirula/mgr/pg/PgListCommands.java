@@ -3,13 +3,13 @@ package io.spirula.mgr.pg;
 import static io.spirula.common.config.MonConf.MON_PG_STUCK_THRESHOLD;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -56,20 +56,20 @@ public final class PgListCommands {
         commands.on("pg explain", this::explain);
     }
 
-    private Outcome explain(CommandCall call) {
+    private CommandHandlerResult explain(CommandInvocation call) {
         PgId pg;
         try {
             pg = PgId.parse(call.string("pgid"));
         } catch (IllegalArgumentException e) {
-            return Outcome.refused(Errno.EINVAL, "invalid pgid '" + call.string("pgid") + "'");
+            return CommandHandlerResult.refused(Errno.EINVAL, "invalid pgid '" + call.string("pgid") + "'");
         }
         OsdMap osds = cluster.osdMap();
         PgPool pool = osds.pool(pg.pool());
         if (pool == null || Integer.compareUnsigned(pg.seed(), pool.pgNum()) >= 0) {
-            return Outcome.refused(Errno.ENOENT, "pg " + pg + " does not exist");
+            return CommandHandlerResult.refused(Errno.ENOENT, "pg " + pg + " does not exist");
         }
         List<String> lines = PgStateExplainer.of(pg, pool, map().pgs().get(pg), osds, clock.now());
-        return CommandOutputs.of(
+        return CommandOutputFormats.of(
                 call,
                 () -> String.join("\n", lines) + "\n",
                 () -> Json.object().put("pgid", pg.toString()).put("explanation", lines));
@@ -79,8 +79,8 @@ public final class PgListCommands {
         return pgMap;
     }
 
-    private Outcome listedOf(CommandCall call, BiPredicate<PgStats, Integer> wanted) {
-        int osd = OsdIds.of(call, "osd");
+    private CommandHandlerResult listedOf(CommandInvocation call, BiPredicate<PgStats, Integer> wanted) {
+        int osd = OsdIdParser.of(call, "osd");
         long pool = call.integer("pool", -1);
         call.strings("states"); // Refuses a wrong type of this argument before it checks the others.
         if (pool >= 0 && cluster.osdMap().pool(pool) == null) {
@@ -95,16 +95,16 @@ public final class PgListCommands {
      * Returns the error result of a {@code pg ls} command. In JSON format, the output still contains the field
      * pg_ready, as in Ceph.
      */
-    private static Outcome notListed(CommandCall call, int errno, String text) {
-        return new Outcome(-errno, text, ready(call), false);
+    private static CommandHandlerResult notListed(CommandInvocation call, int errno, String text) {
+        return new CommandHandlerResult(-errno, text, ready(call), false);
     }
 
-    private static Bytes ready(CommandCall call) {
+    private static Bytes ready(CommandInvocation call) {
         Json ready = Json.object().put("pg_ready", true);
         return call.format().equals("plain") ? Bytes.EMPTY : Json.render(ready, call.format());
     }
 
-    private Outcome listByPool(CommandCall call) {
+    private CommandHandlerResult listByPool(CommandInvocation call) {
         String name = call.string("poolstr");
         long id = cluster.osdMap().poolId(name);
         return id < 0
@@ -112,7 +112,7 @@ public final class PgListCommands {
                 : listed(call, e -> e.getKey().pool() == id);
     }
 
-    private Outcome listed(CommandCall call, Predicate<Map.Entry<PgId, PgStats>> wanted) {
+    private CommandHandlerResult listed(CommandInvocation call, Predicate<Map.Entry<PgId, PgStats>> wanted) {
         long pool = call.integer("pool", -1);
         List<String> states = call.strings("states").stream()
                 .flatMap(s -> List.of(s.split("\\+")).stream())
@@ -145,10 +145,11 @@ public final class PgListCommands {
             return Json.answer(call, found.isEmpty() ? json : json.put("pg_stats", PgJson.pgStats(found)));
         }
 
-        return Outcome.output(found.isEmpty() ? "" : PgTableRow.list(found, clock.now()) + PgDumpCommands.NOTE);
+        return CommandHandlerResult.output(
+                found.isEmpty() ? "" : PgTableRow.list(found, clock.now()) + PgDumpCommands.NOTE);
     }
 
-    private Outcome dumpStuck(CommandCall call) {
+    private CommandHandlerResult dumpStuck(CommandInvocation call) {
         List<String> kinds = call.strings("stuckops").isEmpty()
                 ? List.of("inactive", "unclean", "stale", "undersized", "degraded")
                 : call.strings("stuckops").stream().distinct().toList();
@@ -176,11 +177,12 @@ public final class PgListCommands {
                     .withText("ok");
         }
         return found.isEmpty()
-                ? Outcome.text("ok")
-                : Outcome.output(PgTableRow.brief(found).toString()).withText("ok");
+                ? CommandHandlerResult.text("ok")
+                : CommandHandlerResult.output(PgTableRow.brief(found).toString())
+                        .withText("ok");
     }
 
-    private Outcome debug(CommandCall call) {
+    private CommandHandlerResult debug(CommandInvocation call) {
         List<String> known = List.of("unfound_objects_exist", "degraded_pgs_exist");
         invalidIf(!known.contains(call.string("debugop", known.get(0))), "no handler found for 'pg debug'");
         Counter counted = call.string("debugop").equals("unfound_objects_exist")
@@ -189,6 +191,6 @@ public final class PgListCommands {
         boolean found = map().pgs().values().stream().anyMatch(s -> s.stats().get(counted) > 0);
         String text = found ? "TRUE\n" : "FALSE\n";
         // In JSON, the member pg_ready follows the plain text, as in Ceph.
-        return Outcome.output(Bytes.concat(List.of(Bytes.of(text), ready(call))));
+        return CommandHandlerResult.output(Bytes.concat(List.of(Bytes.of(text), ready(call))));
     }
 }

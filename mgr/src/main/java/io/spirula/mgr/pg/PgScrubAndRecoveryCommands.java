@@ -3,11 +3,11 @@ package io.spirula.mgr.pg;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.Message;
@@ -19,7 +19,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.session.OsdMessageSender;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ import java.util.TreeSet;
  * the requests to the primaries. Source of their answers: mgr/DaemonServer.cc.
  */
 public record PgScrubAndRecoveryCommands(
-        ClusterView cluster, MonitorClient monitor, PgMap pgMap, OsdMessageSender osds) {
+        ClusterView cluster, LocalMonitorClient monitor, PgMap pgMap, OsdMessageSender osds) {
     public void register(CommandCatalog commands) {
         for (String what : List.of("scrub", "deep-scrub", "repair")) {
             commands.on("pg " + what, c -> scrubPg(c, what));
@@ -61,7 +61,7 @@ public record PgScrubAndRecoveryCommands(
         return cluster.osdMap();
     }
 
-    private List<PgId> pgsOfPools(CommandCall call) {
+    private List<PgId> pgsOfPools(CommandInvocation call) {
         List<PgId> pgs = new ArrayList<>();
         invalidIf(call.strings("who").isEmpty(), "must specify one or more pool names");
         for (String name : call.strings("who")) {
@@ -73,7 +73,7 @@ public record PgScrubAndRecoveryCommands(
         return pgs;
     }
 
-    private Outcome scrubPg(CommandCall call, String what) {
+    private CommandHandlerResult scrubPg(CommandInvocation call, String what) {
         PgId pg = PgId.parse(call.string("pgid"));
         refuseIf(!PoolLookup.containsPg(map(), pg), Errno.ENOENT, "pg " + pg + " does not exist");
         int primary = map().pgToUpActing(pg).actingPrimary();
@@ -82,7 +82,8 @@ public record PgScrubAndRecoveryCommands(
                 !scrub(primary, List.of(pg), what),
                 Errno.EAGAIN,
                 "pg " + pg + " primary osd." + primary + " is not currently connected");
-        return Outcome.text("instructing pg " + map().primaryShard(pg) + " on osd." + primary + " to " + what);
+        return CommandHandlerResult.text(
+                "instructing pg " + map().primaryShard(pg) + " on osd." + primary + " to " + what);
     }
 
     private boolean scrub(int osd, List<PgId> pgs, String what) {
@@ -106,18 +107,18 @@ public record PgScrubAndRecoveryCommands(
         return byPrimary;
     }
 
-    private Outcome scrubOsds(CommandCall call, String what) {
+    private CommandHandlerResult scrubOsds(CommandInvocation call, String what) {
         String who = call.string("who");
         TreeSet<Integer> wanted = new TreeSet<>();
-        if (OsdIds.isAll(who)) {
-            wanted.addAll(OsdIds.existing(map(), map()::isUp));
-        } else if (!OsdIds.isOne(who)) {
-            return Outcome.refused(
+        if (OsdIdParser.isAll(who)) {
+            wanted.addAll(OsdIdParser.existing(map(), map()::isUp));
+        } else if (!OsdIdParser.isOne(who)) {
+            return CommandHandlerResult.refused(
                     Errno.EINVAL, "Expected option value to be integer, got '" + who + "'invalid osd '" + who + "'");
-        } else if (!map().isUp(OsdIds.parse(who))) {
-            return Outcome.refused(Errno.EAGAIN, "osd." + OsdIds.parse(who) + " is not up");
+        } else if (!map().isUp(OsdIdParser.parse(who))) {
+            return CommandHandlerResult.refused(Errno.EAGAIN, "osd." + OsdIdParser.parse(who) + " is not up");
         } else {
-            wanted.add(OsdIds.parse(who));
+            wanted.add(OsdIdParser.parse(who));
         }
         TreeSet<Integer> silent = new TreeSet<>();
         Map<Integer, List<PgId>> pgs = byPrimary(List.copyOf(pgMap.pgs().keySet()));
@@ -127,21 +128,22 @@ public record PgScrubAndRecoveryCommands(
             }
         }
         wanted.removeAll(silent);
-        refuseIf(wanted.isEmpty(), Errno.EAGAIN, "osd(s) " + CommandOutputs.joined(silent) + " are not connected");
-        return Outcome.text("instructed osd(s) " + CommandOutputs.joined(wanted) + " to " + what
-                + (silent.isEmpty() ? "" : "; osd(s) " + CommandOutputs.joined(silent) + " were not connected"));
+        refuseIf(
+                wanted.isEmpty(), Errno.EAGAIN, "osd(s) " + CommandOutputFormats.joined(silent) + " are not connected");
+        return CommandHandlerResult.text("instructed osd(s) " + CommandOutputFormats.joined(wanted) + " to " + what
+                + (silent.isEmpty() ? "" : "; osd(s) " + CommandOutputFormats.joined(silent) + " were not connected"));
     }
 
-    private Outcome scrubPools(CommandCall call, String what) {
+    private CommandHandlerResult scrubPools(CommandInvocation call, String what) {
         byPrimary(pgsOfPools(call)).forEach((osd, pgs) -> scrub(osd, pgs, what));
-        return Outcome.text("");
+        return CommandHandlerResult.text("");
     }
 
     /**
      * Sends a request to force recovery or backfill, or to cancel that, to the primaries of the PGs to which it
      * applies. The command's output lists the skipped PGs.
      */
-    private Outcome force(List<PgId> wanted, int options) {
+    private CommandHandlerResult force(List<PgId> wanted, int options) {
         StringBuilder text = new StringBuilder();
         List<PgId> told = new ArrayList<>();
         int errno = 0;
@@ -167,7 +169,9 @@ public record PgScrubAndRecoveryCommands(
                                 pgs.stream().map(map()::primaryShard).toList(),
                                 options)));
         text.append('\n');
-        return errno == 0 || !told.isEmpty() ? Outcome.text(text.toString()) : Outcome.refused(errno, text.toString());
+        return errno == 0 || !told.isEmpty()
+                ? CommandHandlerResult.text(text.toString())
+                : CommandHandlerResult.refused(errno, text.toString());
     }
 
     private static String skipReason(long state, int options) {

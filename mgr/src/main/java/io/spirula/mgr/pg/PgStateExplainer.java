@@ -1,6 +1,6 @@
 package io.spirula.mgr.pg;
 
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
@@ -333,7 +333,7 @@ public final class PgStateExplainer {
     }
 
     private String downOsds() {
-        List<Integer> down = OsdIds.existing(map, map::isDown);
+        List<Integer> down = OsdIdParser.existing(map, map::isDown);
         return down.isEmpty() ? "" : " Down OSDs: " + osds(down) + ".";
     }
 }

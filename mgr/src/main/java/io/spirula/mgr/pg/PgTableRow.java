@@ -1,6 +1,6 @@
 package io.spirula.mgr.pg;
 
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.TableColumns;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.format.TextTable;
@@ -100,10 +100,10 @@ record PgTableRow(PgId id, PgStats stats) {
     }
 
     private String up() {
-        return OsdIds.members(stats.mapping().up());
+        return OsdIdParser.members(stats.mapping().up());
     }
 
     private String acting() {
-        return OsdIds.members(stats.mapping().acting());
+        return OsdIdParser.members(stats.mapping().acting());
     }
 }

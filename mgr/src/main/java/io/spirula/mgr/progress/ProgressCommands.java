@@ -1,12 +1,12 @@
 package io.spirula.mgr.progress;
 
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.mgrlink.ManagerReport;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * The commands of {@code ceph progress}, and the bars for {@code ceph -s}. Source: the manager's module
  * {@code progress}.
  */
-public record ProgressCommands(ProgressTracker progress, MonitorClient monitor, Supplier<Instant> now) {
+public record ProgressCommands(ProgressTracker progress, LocalMonitorClient monitor, Supplier<Instant> now) {
     private static final int BAR = 28;
 
     public void register(CommandCatalog commands) {
@@ -26,27 +26,27 @@ public record ProgressCommands(ProgressTracker progress, MonitorClient monitor, 
         commands.on("progress json", c -> json());
         commands.on("progress clear", c -> {
             progress.clear();
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         });
         commands.on("progress on", c -> set(true));
         commands.on("progress off", c -> set(false));
     }
 
-    private Outcome set(boolean on) {
+    private CommandHandlerResult set(boolean on) {
         String word = on ? "enabled" : "disabled";
         if (progress.isEnabled() == on) {
-            return Outcome.text("progress already " + word + "!");
+            return CommandHandlerResult.text("progress already " + word + "!");
         }
         monitor.setOption("mgr", "mgr/progress/enabled", Boolean.toString(on));
         if (!on) {
             progress.clear();
         }
-        return Outcome.committed("progress " + word);
+        return CommandHandlerResult.committed("progress " + word);
     }
 
-    private Outcome list() {
+    private CommandHandlerResult list() {
         if (progress.events().isEmpty() && progress.completed().isEmpty()) {
-            return Outcome.text("Nothing in progress");
+            return CommandHandlerResult.text("Nothing in progress");
         }
         StringBuilder out = new StringBuilder();
         progress.events().reversed().forEach(e -> out.append(twoLines(e, 4)).append('\n'));
@@ -57,12 +57,12 @@ public record ProgressCommands(ProgressTracker progress, MonitorClient monitor, 
                 .forEach(e -> out.append(e.failure() == null ? "[Complete]: " : "[Failed]: ")
                         .append(twoLines(e, 4))
                         .append('\n'));
-        return Outcome.output(out.toString());
+        return CommandHandlerResult.output(out.toString());
     }
 
-    private Outcome json() {
+    private CommandHandlerResult json() {
         List<Json> events = new ArrayList<>();
-        for (ProgressTracker.Event e : progress.events()) {
+        for (ProgressTracker.TrackedProgressEvent e : progress.events()) {
             Duration remaining = e.remaining(now.get());
             events.add(Json.object()
                     .put("duration", duration(e))
@@ -74,7 +74,7 @@ public record ProgressCommands(ProgressTracker progress, MonitorClient monitor, 
                     .put("time_remaining", remaining == null ? null : remaining.toSeconds()));
         }
         List<Json> completed = new ArrayList<>();
-        for (ProgressTracker.Event e : progress.completed()) {
+        for (ProgressTracker.TrackedProgressEvent e : progress.completed()) {
             Json json = Json.object().put("add_to_ceph_s:", e.isInStatus()); // Upstream Ceph's key has this colon, too.
             if (e.failure() != null) {
                 json.put("failed", true).put("failure_message", e.failure());
@@ -85,12 +85,13 @@ public record ProgressCommands(ProgressTracker progress, MonitorClient monitor, 
                     .put("refs", refs(e))
                     .put("started_at", seconds(e.startedAt())));
         }
-        return CommandOutputs.indented(Json.object().put("completed", completed).put("events", events));
+        return CommandOutputFormats.indented(
+                Json.object().put("completed", completed).put("events", events));
     }
 
-    private static Object refs(ProgressTracker.Event event) {
+    private static Object refs(ProgressTracker.TrackedProgressEvent event) {
         if (!event.refs().isEmpty()) {
-            return CommandOutputs.object(event.refs());
+            return CommandOutputFormats.object(event.refs());
         }
         Integer osd = event.osd();
         return List.of(osd == null ? List.of("global", "") : List.of("osd", osd));
@@ -100,11 +101,11 @@ public record ProgressCommands(ProgressTracker progress, MonitorClient monitor, 
         return at.getEpochSecond() + at.getNano() / 1e9;
     }
 
-    private String duration(ProgressTracker.Event e) {
+    private String duration(ProgressTracker.TrackedProgressEvent e) {
         return "(" + TimestampFormat.span(Duration.between(e.startedAt(), now.get())) + ")";
     }
 
-    private String twoLines(ProgressTracker.Event e, int indent) {
+    private String twoLines(ProgressTracker.TrackedProgressEvent e, int indent) {
         int done = (int) (e.done() * BAR);
         Duration remaining = e.remaining(now.get());
         String left =

@@ -4,7 +4,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.stats.PgMap;
@@ -21,7 +21,7 @@ public final class ProgressModule implements ManagerModule {
     private final ProgressCommands handlers;
 
     public ProgressModule(
-            ProgressTracker progress, ClusterView cluster, PgMap pgMap, MonitorClient monitor, Clock clock) {
+            ProgressTracker progress, ClusterView cluster, PgMap pgMap, LocalMonitorClient monitor, Clock clock) {
         this.progress = progress;
         this.cluster = cluster;
         this.pgMap = pgMap;

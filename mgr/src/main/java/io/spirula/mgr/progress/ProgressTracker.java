@@ -1,6 +1,6 @@
 package io.spirula.mgr.progress;
 
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
@@ -46,7 +46,7 @@ public final class ProgressTracker {
      * @param refs the subject of another module's event, such as an rbd image; empty for data movement
      * @param failure the reason why the event has failed, or null
      */
-    public record Event(
+    public record TrackedProgressEvent(
             String id,
             String message,
             @Nullable Integer osd,
@@ -55,8 +55,8 @@ public final class ProgressTracker {
             double done,
             Map<String, String> refs,
             @Nullable String failure) {
-        private Event with(Instant finished, double newDone, @Nullable String newFailure) {
-            return new Event(id, message, osd, startedAt, finished, newDone, refs, newFailure);
+        private TrackedProgressEvent with(Instant finished, double newDone, @Nullable String newFailure) {
+            return new TrackedProgressEvent(id, message, osd, startedAt, finished, newDone, refs, newFailure);
         }
 
         /** Returns whether {@code ceph -s} shows the event. */
@@ -76,11 +76,11 @@ public final class ProgressTracker {
      * or misplaced objects, which is that PG's weight in the progress.
      */
     private static final class PgRecoveryEvent {
-        private Event event;
+        private TrackedProgressEvent event;
         private final int startEpoch;
         private final TreeMap<PgId, Long> pgs = new TreeMap<>();
 
-        PgRecoveryEvent(Event event, int startEpoch) {
+        PgRecoveryEvent(TrackedProgressEvent event, int startEpoch) {
             this.event = event;
             this.startEpoch = startEpoch;
         }
@@ -110,8 +110,8 @@ public final class ProgressTracker {
     private final RandomGenerator random;
     private final BooleanSupplier enabled;
     private final LinkedHashMap<String, PgRecoveryEvent> events = new LinkedHashMap<>();
-    private final LinkedHashMap<String, Event> reported = new LinkedHashMap<>();
-    private final ArrayDeque<Event> completed = new ArrayDeque<>();
+    private final LinkedHashMap<String, TrackedProgressEvent> reported = new LinkedHashMap<>();
+    private final ArrayDeque<TrackedProgressEvent> completed = new ArrayDeque<>();
     private @Nullable OsdMap followed;
     /** Whether this manager has already searched for rebalancing that began before it became active. */
     private boolean resumed;
@@ -146,7 +146,7 @@ public final class ProgressTracker {
     }
 
     /** Returns the progress events that are not completed yet. */
-    public List<Event> events() {
+    public List<TrackedProgressEvent> events() {
         return Stream.concat(events.values().stream().map(t -> t.event), reported.values().stream())
                 .toList();
     }
@@ -154,17 +154,17 @@ public final class ProgressTracker {
     /** Starts or updates the event of a task of the module {@code rbd_support}. */
     public void report(String id, String message, Map<String, String> refs, double done) {
         if (isEnabled()) {
-            Event before = reported.get(id);
+            TrackedProgressEvent before = reported.get(id);
             Map<String, String> all = new TreeMap<>(refs);
             all.put("origin", "rbd_support");
             Instant started = before == null ? clock.now() : before.startedAt();
-            reported.put(id, new Event(id, message, null, started, Instant.EPOCH, done, all, null));
+            reported.put(id, new TrackedProgressEvent(id, message, null, started, Instant.EPOCH, done, all, null));
         }
     }
 
     /** Completes a progress event that was started with {@link #report}. {@code failure} is null after a success. */
     public void finish(String id, @Nullable String failure) {
-        Event event = reported.remove(id);
+        TrackedProgressEvent event = reported.remove(id);
         if (event != null) {
             remember(event.with(clock.now(), 1, failure));
         }
@@ -179,7 +179,7 @@ public final class ProgressTracker {
     }
 
     /** Returns the completed progress events, the oldest first. */
-    public Collection<Event> completed() {
+    public Collection<TrackedProgressEvent> completed() {
         return Collections.unmodifiableCollection(completed);
     }
 
@@ -222,7 +222,7 @@ public final class ProgressTracker {
         remember(t.event.with(clock.now(), 1, null));
     }
 
-    private void remember(Event event) {
+    private void remember(TrackedProgressEvent event) {
         completed.add(event);
         if (completed.size() > COMPLETED_KEPT) {
             completed.remove();
@@ -230,8 +230,8 @@ public final class ProgressTracker {
     }
 
     private PgRecoveryEvent begin(String message, @Nullable Integer osd, int epoch) {
-        Event event =
-                new Event(Uuid.random(random).toString(), message, osd, clock.now(), Instant.EPOCH, 0, Map.of(), null);
+        TrackedProgressEvent event = new TrackedProgressEvent(
+                Uuid.random(random).toString(), message, osd, clock.now(), Instant.EPOCH, 0, Map.of(), null);
         PgRecoveryEvent tracked = new PgRecoveryEvent(event, epoch);
         events.put(event.id(), tracked);
         return tracked;
@@ -278,7 +278,7 @@ public final class ProgressTracker {
      */
     private void resume(OsdMap map, Map<PgId, PgStats> pgs) {
         List<OsdMapEntry> rows = new ArrayList<>(map.osds());
-        List<Integer> out = OsdIds.existing(
+        List<Integer> out = OsdIdParser.existing(
                 map, osd -> !map.isIn(osd) && events.values().stream().noneMatch(t -> isOf(t.event, osd)));
         if (out.isEmpty()) {
             return;
@@ -293,7 +293,7 @@ public final class ProgressTracker {
         }
     }
 
-    private static boolean isOf(Event event, int osd) {
+    private static boolean isOf(TrackedProgressEvent event, int osd) {
         return event.osd() != null && event.osd() == osd;
     }
 

@@ -1,6 +1,6 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapFlag;
@@ -119,7 +119,7 @@ public record ClusterMetrics(ClusterSnapshot state, PrometheusTextWriter page) {
         standbys.forEach(name -> page.sample(Labels.of("ceph_daemon", "mgr." + name), 0));
         page.family("ceph_mgr_module_status", MetricType.GAUGE, "Manager module: 0 for off, 1 for on, 2 for always on");
         for (MgrModule module : state.mgrmap().availableModules()) {
-            int status = ManagerModules.ALWAYS_ON.contains(module.name())
+            int status = MgrModuleNames.ALWAYS_ON.contains(module.name())
                     ? 2
                     : state.mgrmap().modules().contains(module.name()) ? 1 : 0;
             page.sample(Labels.of("name", module.name()), status);
@@ -177,11 +177,11 @@ public record ClusterMetrics(ClusterSnapshot state, PrometheusTextWriter page) {
                     1);
         });
         page.family("ceph_disk_occupation", MetricType.GAUGE, "The disks of each OSD");
-        TreeMap<Disk, String> users =
-                new TreeMap<>(Comparator.comparing(Disk::instance).thenComparing(Disk::device));
+        TreeMap<DiskLabels, String> users =
+                new TreeMap<>(Comparator.comparing(DiskLabels::instance).thenComparing(DiskLabels::device));
         state.osds()
                 .forEach((id, metadata) -> metadata.disks().forEach(name -> {
-                    Disk disk = new Disk(metadata.hostname(), "/dev/" + name);
+                    DiskLabels disk = new DiskLabels(metadata.hostname(), "/dev/" + name);
                     page.sample(disk.labels("osd." + id), 1);
                     users.merge(disk, "osd." + id, (before, more) -> before + ", " + more);
                 }));
@@ -190,7 +190,7 @@ public record ClusterMetrics(ClusterSnapshot state, PrometheusTextWriter page) {
     }
 
     /** A disk, with the label names of Prometheus's node exporter. */
-    private record Disk(String instance, String device) {
+    private record DiskLabels(String instance, String device) {
         Labels labels(String daemons) {
             return Labels.of("ceph_daemon", daemons, "device", device, "instance", instance);
         }

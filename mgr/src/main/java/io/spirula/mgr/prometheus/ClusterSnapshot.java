@@ -40,6 +40,6 @@ public record ClusterSnapshot(
         SortedMap<Long, SortedMap<Long, Integer>> pgStates,
         StoreStatfs space,
         String health,
-        SortedMap<String, HealthHistory.Event> checks,
+        SortedMap<String, HealthHistory.CheckHistory> checks,
         SortedMap<String, Long> slowOps,
         FsMetrics fileSystems) {}

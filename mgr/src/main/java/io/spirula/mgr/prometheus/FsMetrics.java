@@ -1,6 +1,6 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.metrics.text.Labels;
@@ -52,7 +52,7 @@ public record FsMetrics(FsMap map, List<FsMetrics.MdsReport> daemons) {
                     .forEach((id, fs) -> page.sample(
                             Labels.of(
                                     "data_pools",
-                                    CommandOutputs.joined(fs.dataPools()),
+                                    CommandOutputFormats.joined(fs.dataPools()),
                                     "fs_id",
                                     id.toString(),
                                     "metadata_pool",

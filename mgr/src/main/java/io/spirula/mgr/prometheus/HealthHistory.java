@@ -17,26 +17,26 @@ public final class HealthHistory {
      * @param last the start of its last failure
      * @param count the number of its failures
      */
-    public record Event(String severity, Instant first, Instant last, int count, boolean active) {}
+    public record CheckHistory(String severity, Instant first, Instant last, int count, boolean active) {}
 
-    private final TreeMap<String, Event> events = new TreeMap<>();
+    private final TreeMap<String, CheckHistory> events = new TreeMap<>();
 
     /** Records the health checks that are raised now, and marks all others as inactive. */
     public void update(SortedMap<String, HealthCheck> checks, Instant now) {
-        events.replaceAll(
-                (code, e) -> new Event(e.severity, e.first, e.last, e.count, e.active && checks.containsKey(code)));
+        events.replaceAll((code, e) ->
+                new CheckHistory(e.severity, e.first, e.last, e.count, e.active && checks.containsKey(code)));
         checks.forEach((code, check) -> {
-            Event before = events.get(code);
+            CheckHistory before = events.get(code);
             if (before == null) {
-                events.put(code, new Event(check.severity(), now, now, 1, true));
+                events.put(code, new CheckHistory(check.severity(), now, now, 1, true));
             } else if (!before.active) {
-                events.put(code, new Event(check.severity(), before.first, now, before.count + 1, true));
+                events.put(code, new CheckHistory(check.severity(), before.first, now, before.count + 1, true));
             }
         });
     }
 
     /** Returns a copy of the history, keyed by health check code. */
-    public SortedMap<String, Event> events() {
+    public SortedMap<String, CheckHistory> events() {
         return new TreeMap<>(events);
     }
 

@@ -15,16 +15,16 @@ import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
 /** Writes the metrics of pools and their placement groups. */
-record PoolMetrics(ClusterSnapshot state, List<Pool> pools, PrometheusTextWriter page) {
-    record Pool(Labels labels, PgPool pool, ObjectStats stats, PoolSpaceUsage space) {}
+record PoolMetrics(ClusterSnapshot state, List<LabeledPoolStats> pools, PrometheusTextWriter page) {
+    record LabeledPoolStats(Labels labels, PgPool pool, ObjectStats stats, PoolSpaceUsage space) {}
 
     static PoolMetrics of(ClusterSnapshot state, PrometheusTextWriter page) {
-        List<Pool> pools = new ArrayList<>();
+        List<LabeledPoolStats> pools = new ArrayList<>();
         state.osdmap().pools().forEach((id, pool) -> {
             ObjectStats stats = state.pools().getOrDefault(id, ObjectStats.ZERO);
             PoolSpaceUsage space = PoolSpaceUsage.of(
                     state.osdmap(), pool, stats, state.poolSpaces().get(id), state.osdStats());
-            pools.add(new Pool(pool(id), pool, stats, space));
+            pools.add(new LabeledPoolStats(pool(id), pool, stats, space));
         });
         return new PoolMetrics(state, pools, page);
     }
@@ -88,7 +88,7 @@ record PoolMetrics(ClusterSnapshot state, List<Pool> pools, PrometheusTextWriter
         writePgStates();
     }
 
-    private void gauge(String name, String help, ToLongFunction<Pool> value) {
+    private void gauge(String name, String help, ToLongFunction<LabeledPoolStats> value) {
         page.family("ceph_pool_" + name, MetricType.GAUGE, help);
         pools.forEach(p -> page.sample(p.labels, value.applyAsLong(p)));
     }

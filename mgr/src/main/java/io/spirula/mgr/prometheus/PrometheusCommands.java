@@ -1,11 +1,11 @@
 package io.spirula.mgr.prometheus;
 
 import io.spirula.common.command.CommandHandler;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.control.UnsupportedFeatureCommands;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -25,22 +25,22 @@ public record PrometheusCommands(BooleanSupplier enabled, Supplier<String> targe
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss", Locale.ROOT);
 
     public void register(CommandCatalog commands) {
-        commands.on("prometheus file_sd_config", ifEnabled(c -> Outcome.output(targets.get())));
-        commands.on("healthcheck history ls", ifEnabled(c -> CommandOutputs.of(c, this::text, this::json)));
+        commands.on("prometheus file_sd_config", ifEnabled(c -> CommandHandlerResult.output(targets.get())));
+        commands.on("healthcheck history ls", ifEnabled(c -> CommandOutputFormats.of(c, this::text, this::json)));
         commands.on("healthcheck history clear", ifEnabled(c -> {
             history.clear();
-            return Outcome.output("healthcheck history cleared");
+            return CommandHandlerResult.output("healthcheck history cleared");
         }));
     }
 
     private CommandHandler ifEnabled(CommandHandler handler) {
         return call -> enabled.getAsBoolean()
                 ? handler.handle(call)
-                : UnsupportedFeatureCommands.notEnabled(ManagerModules.PROMETHEUS, call);
+                : UnsupportedFeatureCommands.notEnabled(MgrModuleNames.PROMETHEUS, call);
     }
 
     private String text() {
-        Map<String, HealthHistory.Event> events = history.events();
+        Map<String, HealthHistory.CheckHistory> events = history.events();
         if (events.isEmpty()) {
             return "No healthchecks have been recorded\n";
         }

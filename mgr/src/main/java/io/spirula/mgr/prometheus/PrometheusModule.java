@@ -7,11 +7,11 @@ import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
-import io.spirula.common.admin.http.MetricsScrape;
+import io.spirula.common.admin.http.PrometheusScrapeHandler;
 import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.LiveSettings;
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.PerfCounterSample;
@@ -19,7 +19,7 @@ import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.rbd.ImageMetrics;
@@ -92,9 +92,9 @@ public final class PrometheusModule implements ManagerModule {
 
     private final String monitorName;
     private final ClusterView cluster;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final Supplier<List<ImageMetrics.ImageIoSample>> images;
-    private final LiveSettings<ListenAddress> configured;
+    private final ConfigDerivedValue<ListenAddress> configured;
     private final Reactor reactor;
     private final ClusterSnapshotReader reader;
     private final HealthHistory history = new HealthHistory();
@@ -112,7 +112,7 @@ public final class PrometheusModule implements ManagerModule {
     public PrometheusModule(
             String monitorName,
             ClusterView cluster,
-            MonitorClient monitor,
+            LocalMonitorClient monitor,
             PgMap pgMap,
             DaemonSlowOps daemonHealth,
             MdsPerfCounters mdsCounters,
@@ -123,10 +123,10 @@ public final class PrometheusModule implements ManagerModule {
         this.cluster = cluster;
         this.monitor = monitor;
         this.images = images;
-        configured = LiveSettings.of(config, ListenAddress::of);
+        configured = ConfigDerivedValue.of(config, ListenAddress::of);
         this.reactor = reactor;
         timer = new SingleTaskTimer(reactor);
-        shared = new MetricsResponseCache(reactor.clock(), MetricsScrape.TIMEOUT);
+        shared = new MetricsResponseCache(reactor.clock(), PrometheusScrapeHandler.TIMEOUT);
         reader = new ClusterSnapshotReader(cluster, pgMap, daemonHealth, mdsCounters, history);
     }
 
@@ -137,7 +137,7 @@ public final class PrometheusModule implements ManagerModule {
     }
 
     private boolean isEnabled() {
-        return cluster.mgrMap().modules().contains(ManagerModules.PROMETHEUS);
+        return cluster.mgrMap().modules().contains(MgrModuleNames.PROMETHEUS);
     }
 
     /**
@@ -158,7 +158,7 @@ public final class PrometheusModule implements ManagerModule {
         }
         if (cluster.isActive()) {
             history.update(cluster.state().health().checks(), reactor.clock().now());
-            monitor.publishService(ManagerModules.PROMETHEUS, url());
+            monitor.publishService(MgrModuleNames.PROMETHEUS, url());
         }
     }
 
@@ -189,8 +189,8 @@ public final class PrometheusModule implements ManagerModule {
         return switch (request.path()) {
             case "/metrics" ->
                 request.method().matches("GET|HEAD")
-                        ? shared.get(() -> MetricsScrape.answer(request, this::page))
-                        : MetricsScrape.answer(request, null);
+                        ? shared.get(() -> PrometheusScrapeHandler.answer(request, this::page))
+                        : PrometheusScrapeHandler.answer(request, null);
             case "/sd/prometheus/sd-config" -> targets();
             case "/" -> HttpServerResponse.of(200, "text/html; charset=utf-8", INDEX);
             default -> HttpServerResponse.of(404, "text/plain", "see /metrics\n");
@@ -198,7 +198,7 @@ public final class PrometheusModule implements ManagerModule {
     }
 
     private PrometheusTextWriter page() throws TimeoutException {
-        return write(BlockingReactorCall.await(reactor, this::read, MetricsScrape.TIMEOUT));
+        return write(BlockingReactorCall.await(reactor, this::read, PrometheusScrapeHandler.TIMEOUT));
     }
 
     /** Takes a snapshot of all data for one Prometheus scrape and passes it to {@code done}. Called on the reactor. */
@@ -221,7 +221,7 @@ public final class PrometheusModule implements ManagerModule {
 
     private HttpServerResponse targets() {
         try {
-            ClusterSnapshot state = BlockingReactorCall.get(reactor, reader::read, MetricsScrape.TIMEOUT);
+            ClusterSnapshot state = BlockingReactorCall.get(reactor, reader::read, PrometheusScrapeHandler.TIMEOUT);
             return HttpServerResponse.of(200, "application/json", ScrapeTargets.json(state, port));
         } catch (TimeoutException e) {
             return HttpServerResponse.of(503, "text/plain", "the monitor is too busy\n");

@@ -2,7 +2,7 @@ package io.spirula.mgr.rbd;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import java.io.IOException;
@@ -76,7 +76,7 @@ public record ImageRemovalTask(long sequence, String id, boolean fromTrash, Imag
                 .put("sequence", sequence)
                 .put("id", id)
                 .put("message", message())
-                .put("refs", CommandOutputs.object(refs()));
+                .put("refs", CommandOutputFormats.object(refs()));
     }
 
     /** Returns JSON in one line with spaces, as Python prints it. */

@@ -1,7 +1,7 @@
 package io.spirula.mgr.rbd;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.types.Errno;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +25,7 @@ public record ImageSpec(String pool, String namespace, String image) {
     static ImageSpec parse(String text, String defaultPool) {
         Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
-            throw new CommandException(Errno.EINVAL, "Invalid image spec: " + CommandCall.shown(text));
+            throw new CommandException(Errno.EINVAL, "Invalid image spec: " + CommandInvocation.shown(text));
         }
         return new ImageSpec(
                 Objects.requireNonNullElse(parts.group(1), defaultPool),

@@ -2,16 +2,16 @@ package io.spirula.mgr.rbd;
 
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
-import io.spirula.mgr.cluster.MonitorClient;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 public record MirrorScheduleCommands(
         RbdModuleConnection client,
         ClusterView cluster,
-        MonitorClient monitor,
+        LocalMonitorClient monitor,
         ModuleConfigKeyStore store,
         Clock clock) {
     private static final String PREFIX = "rbd mirror snapshot schedule ";
@@ -54,7 +54,7 @@ public record MirrorScheduleCommands(
      */
     private record ResolvedLevelSpec(ScheduleLevelSpec level, ImageSpec spec) {}
 
-    private CompletableFuture<Outcome> add(CommandCall call, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<CommandHandlerResult> add(CommandInvocation call, Predicate<ImageSpec> allowed) {
         MirrorSnapshotSchedule.ScheduleInterval period =
                 MirrorSnapshotSchedule.ScheduleInterval.parse(call.string("interval"), call.string("start_time", ""));
         return resolve(call, allowed)
@@ -64,13 +64,13 @@ public record MirrorScheduleCommands(
                 }));
     }
 
-    private void checkSizeLimit(CommandCall call, ScheduleLevelSpec level) {
+    private void checkSizeLimit(CommandInvocation call, ScheduleLevelSpec level) {
         boolean[] isFull = {false};
         monitor.runChargedTo(call.sender().name(), () -> isFull[0] = MirrorScheduleStore.isFull(store, level));
         refuseIf(isFull[0], Errno.EDQUOT, "too many schedules: use one for the whole namespace or pool");
     }
 
-    private CompletableFuture<Outcome> remove(CommandCall call, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<CommandHandlerResult> remove(CommandInvocation call, Predicate<ImageSpec> allowed) {
         MirrorSnapshotSchedule.ScheduleInterval period = call.has("interval")
                 ? MirrorSnapshotSchedule.ScheduleInterval.parse(call.string("interval"), call.string("start_time", ""))
                 : null;
@@ -79,19 +79,19 @@ public record MirrorScheduleCommands(
                         named, allowed, old -> period == null ? MirrorSnapshotSchedule.NONE : old.without(period)));
     }
 
-    private CompletableFuture<Outcome> change(
+    private CompletableFuture<CommandHandlerResult> change(
             ResolvedLevelSpec named, Predicate<ImageSpec> allowed, UnaryOperator<MirrorSnapshotSchedule> how) {
         named.spec.authorize(allowed);
         return client.commit(() -> MirrorScheduleStore.write(
                         store, named.level, how.apply(MirrorScheduleStore.latest(store, named.level))))
-                .thenApply(committed -> Outcome.text(""));
+                .thenApply(committed -> CommandHandlerResult.text(""));
     }
 
     /**
      * Handles {@code rbd mirror snapshot schedule list}: lists the schedule in effect for the named pool, namespace or
      * image, and the schedules that are set below it.
      */
-    private CompletableFuture<Outcome> list(CommandCall call, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<CommandHandlerResult> list(CommandInvocation call, Predicate<ImageSpec> allowed) {
         return resolve(call, allowed).thenCompose(named -> {
             MirrorScheduleStore schedules = MirrorScheduleStore.read(store);
             ScheduleLevelSpec governing = schedules.governing(named.level);
@@ -120,7 +120,7 @@ public record MirrorScheduleCommands(
                                 entry.put("schedule", schedules.of(level).json()));
                     }
                 }
-                return CommandOutputs.indented(answer);
+                return CommandOutputFormats.indented(answer);
             });
         });
     }
@@ -138,7 +138,7 @@ public record MirrorScheduleCommands(
      * Handles {@code rbd mirror snapshot schedule status}: lists the primary images in the named scope, such as a pool,
      * with the times of their next snapshots.
      */
-    private CompletableFuture<Outcome> status(CommandCall call, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<CommandHandlerResult> status(CommandInvocation call, Predicate<ImageSpec> allowed) {
         record Next(long minute, ImageSpec image) {}
         return resolve(call, allowed).thenCompose(named -> {
             MirrorScheduleStore schedules = MirrorScheduleStore.read(store);
@@ -162,7 +162,7 @@ public record MirrorScheduleCommands(
                         next -> Json.object()
                                 .put("image", next.image.toString())
                                 .put("schedule_time", MINUTE.format(Instant.ofEpochSecond(60 * next.minute))));
-                return CommandOutputs.indented(Json.object().put("scheduled_images", entries));
+                return CommandOutputFormats.indented(Json.object().put("scheduled_images", entries));
             });
         });
     }
@@ -190,7 +190,7 @@ public record MirrorScheduleCommands(
      * Resolves the scope that a schedule command names to pool and image ids. The command's level spec is an empty
      * string for the whole cluster, {@code POOL/}, {@code POOL/NAMESPACE/} or {@code POOL/[NAMESPACE/]IMAGE}.
      */
-    private CompletableFuture<ResolvedLevelSpec> resolve(CommandCall call, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<ResolvedLevelSpec> resolve(CommandInvocation call, Predicate<ImageSpec> allowed) {
         String text = call.string("level_spec", "");
         if (text.isEmpty()) {
             return CompletableFuture.completedFuture(

@@ -2,7 +2,7 @@ package io.spirula.mgr.rbd;
 
 import static io.spirula.common.config.MgrConf.MGR_RBD_SUPPORT_MAX_CONCURRENT_SNAP_CREATE;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
@@ -125,7 +125,7 @@ public final class MirrorSnapshotScheduler {
             queuedUpTo.put(pool, minute);
             listing.incomplete().entrySet().stream()
                     .limit(WARNINGS_OF_A_LISTING_MAX)
-                    .forEach(e -> warnings.accept("some images of " + CommandCall.shown(name + "/" + e.getKey())
+                    .forEach(e -> warnings.accept("some images of " + CommandInvocation.shown(name + "/" + e.getKey())
                             + " get no scheduled mirror snapshots: " + e.getValue()));
             List<DueImage> all = listing.images().stream()
                     .map(image ->
@@ -195,7 +195,8 @@ public final class MirrorSnapshotScheduler {
     }
 
     private void warn(String what, Throwable error) {
-        warnings.accept("no scheduled mirror snapshot of " + CommandCall.shown(what) + ", trying again each minute: "
-                + CommandCall.shown(RbdTaskQueue.refusal(error).text()));
+        warnings.accept(
+                "no scheduled mirror snapshot of " + CommandInvocation.shown(what) + ", trying again each minute: "
+                        + CommandInvocation.shown(RbdTaskQueue.refusal(error).text()));
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.mgr.rbd;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -58,7 +58,7 @@ final class QueuedRemovalTask {
 
     /** Returns the task as {@code rbd task add} shows it. */
     String line() {
-        return ImageRemovalTask.line(task.json().putAll(CommandOutputs.object(state())));
+        return ImageRemovalTask.line(task.json().putAll(CommandOutputFormats.object(state())));
     }
 
     /** Returns the task as {@code rbd task list} shows it, with sorted keys. */
@@ -67,8 +67,8 @@ final class QueuedRemovalTask {
         members.put("sequence", task.sequence());
         members.put("id", task.id());
         members.put("message", task.message());
-        members.put("refs", CommandOutputs.object(new TreeMap<>(task.refs())));
-        return CommandOutputs.object(members);
+        members.put("refs", CommandOutputFormats.object(new TreeMap<>(task.refs())));
+        return CommandOutputFormats.object(members);
     }
 
     private Map<String, Object> state() {

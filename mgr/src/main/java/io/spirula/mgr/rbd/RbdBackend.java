@@ -25,7 +25,7 @@ public interface RbdBackend {
 
     /** Creates the backend through which the manager works on a cluster's rbd images. */
     @FunctionalInterface
-    interface Connector {
+    interface RbdBackendFactory {
         /**
          * Creates the backend without blocking. {@code client} holds the entity name, the cephx key and the monitor
          * addresses.
@@ -38,7 +38,7 @@ public interface RbdBackend {
      *
      * @param lastSequence the highest sequence number in use, including those of tasks that Spirula cannot run
      */
-    record StoredTasks(List<ImageRemovalTask> tasks, long lastSequence) {}
+    record StoredRemovalTasks(List<ImageRemovalTask> tasks, long lastSequence) {}
 
     /**
      * The result of looking up an rbd image before a removal task is created for it.
@@ -46,7 +46,7 @@ public interface RbdBackend {
      * @param id empty if there is no such image
      * @param refusal the reason why no new task may remove the image, or null
      */
-    record ImageLookup(String id, @Nullable CommandException refusal) {}
+    record RemovalPrecheckResult(String id, @Nullable CommandException refusal) {}
 
     /** The final result of an image removal. A removal that should be retried fails its future instead. */
     enum RemovalResult {
@@ -55,7 +55,7 @@ public interface RbdBackend {
         CANCELED
     }
 
-    CompletableFuture<StoredTasks> stored(String pool);
+    CompletableFuture<StoredRemovalTasks> stored(String pool);
 
     /**
      * Returns the names of a pool's rbd images in all namespaces, by image id. Lists at most
@@ -63,7 +63,7 @@ public interface RbdBackend {
      */
     CompletableFuture<Map<RbdImageIoStats.ImageId, String>> names(String pool);
 
-    CompletableFuture<ImageLookup> find(ImageSpec spec, boolean inTrash);
+    CompletableFuture<RemovalPrecheckResult> find(ImageSpec spec, boolean inTrash);
 
     CompletableFuture<Void> store(ImageRemovalTask task);
 

@@ -4,17 +4,17 @@ import static io.spirula.common.config.ClientConf.RBD_MIRRORING_MAX_MIRRORING_SN
 import static io.spirula.common.config.ClientConf.RBD_MOVE_TO_TRASH_ON_REMOVE;
 
 import io.spirula.common.auth.CryptoKey;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mgr.RbdImageIoStats;
-import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.mgrlink.MgrModuleIdentity;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.AsyncModuleCommandHandler;
 import io.spirula.mgr.module.ModuleCephxKey;
 import io.spirula.mgr.module.ModuleCommandQueue;
@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 public final class RbdModuleConnection {
 
     private static final int RUNNING_OF_A_KEY_MAX = 4;
-    private static final Outcome NOT_READY =
-            Outcome.refused(Errno.EAGAIN, "rbd_support module is not ready, try again");
+    private static final CommandHandlerResult NOT_READY =
+            CommandHandlerResult.refused(Errno.EAGAIN, "rbd_support module is not ready, try again");
 
-    private final RbdBackend.Connector connector;
+    private final RbdBackend.RbdBackendFactory connector;
     private final ClusterView cluster;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final Config config;
     private final Reactor reactor;
     private final ModuleCephxKey moduleKey;
@@ -55,9 +55,9 @@ public final class RbdModuleConnection {
     private @Nullable CryptoKey key;
 
     public RbdModuleConnection(
-            RbdBackend.Connector connector,
+            RbdBackend.RbdBackendFactory connector,
             ClusterView cluster,
-            MonitorClient monitor,
+            LocalMonitorClient monitor,
             Config config,
             Reactor reactor) {
         commands = new ModuleCommandQueue(reactor, monitor, RUNNING_OF_A_KEY_MAX);
@@ -66,7 +66,7 @@ public final class RbdModuleConnection {
         this.monitor = monitor;
         this.config = config;
         this.reactor = reactor;
-        moduleKey = new ModuleCephxKey(cluster, monitor, ModuleClient.RBD);
+        moduleKey = new ModuleCephxKey(cluster, monitor, MgrModuleIdentity.RBD);
     }
 
     /**
@@ -74,17 +74,17 @@ public final class RbdModuleConnection {
      * gets a predicate that tells whether the sender's caps permit access to an image.
      */
     AsyncModuleCommandHandler handler(
-            BiFunction<CommandCall, Predicate<ImageSpec>, CompletableFuture<Outcome>> command) {
+            BiFunction<CommandInvocation, Predicate<ImageSpec>, CompletableFuture<CommandHandlerResult>> command) {
         return (call, allowed, reply) -> {
             if (!cluster.isActive()) {
                 reply.accept(NOT_READY);
                 return;
             }
-            Supplier<CompletableFuture<Outcome>> work = () -> CompletableFuture.completedFuture(call)
+            Supplier<CompletableFuture<CommandHandlerResult>> work = () -> CompletableFuture.completedFuture(call)
                     .thenCompose(c -> command.apply(c, spec -> allowed.test(spec.capsArguments())))
                     .exceptionally(error -> {
                         CommandException refusal = RbdTaskQueue.refusal(error);
-                        return Outcome.refused(refusal.errno(), CommandCall.shown(refusal.text()));
+                        return CommandHandlerResult.refused(refusal.errno(), CommandInvocation.shown(refusal.text()));
                     });
             commands.submit(call, work, reply);
         };
@@ -94,7 +94,7 @@ public final class RbdModuleConnection {
      * Runs {@code change}, which queues changes such as config-key writes, and asks the monitor to commit them. The
      * future fails with a CommandException if the monitor rejects them.
      */
-    CompletableFuture<Outcome> commit(Runnable change) {
+    CompletableFuture<CommandHandlerResult> commit(Runnable change) {
         change.run();
         return monitor.commit();
     }

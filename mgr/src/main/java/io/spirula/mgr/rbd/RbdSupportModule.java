@@ -1,13 +1,13 @@
 package io.spirula.mgr.rbd;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.mgr.RbdImageIoStats;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
-import io.spirula.mgr.cluster.MonitorClient;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.progress.ProgressTracker;
@@ -29,9 +29,9 @@ public final class RbdSupportModule implements ManagerModule {
     private final ImageMetrics metrics;
 
     public RbdSupportModule(
-            RbdBackend.Connector connector,
+            RbdBackend.RbdBackendFactory connector,
             ClusterView cluster,
-            MonitorClient monitor,
+            LocalMonitorClient monitor,
             ProgressTracker progress,
             DaemonServer daemons,
             Config config,
@@ -64,7 +64,7 @@ public final class RbdSupportModule implements ManagerModule {
     public void tick() {
         tasks.tick();
         snapshots.tick();
-        boolean counts = cluster.mgrMap().modules().contains(ManagerModules.PROMETHEUS);
+        boolean counts = cluster.mgrMap().modules().contains(MgrModuleNames.PROMETHEUS);
         Map<Long, String> pools = counts ? cluster.osdMap().poolNames() : Map.of();
         daemons.countImages(metrics.tick(pools, client.pools()::containsKey), this::reported);
     }

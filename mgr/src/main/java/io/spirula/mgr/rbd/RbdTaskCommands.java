@@ -3,12 +3,12 @@ package io.spirula.mgr.rbd;
 import static io.spirula.common.config.ClientConf.RBD_DEFAULT_POOL;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
@@ -63,7 +63,7 @@ public final class RbdTaskCommands {
         commands.delegate("rbd task cancel", client.handler(this::cancel));
     }
 
-    private CompletableFuture<Outcome> add(String text, boolean fromTrash, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<CommandHandlerResult> add(String text, boolean fromTrash, Predicate<ImageSpec> allowed) {
         ImageSpec spec = ImageSpec.parse(text, config.get(RBD_DEFAULT_POOL));
         spec.authorize(allowed);
         refuseIf(
@@ -72,23 +72,23 @@ public final class RbdTaskCommands {
                 "[errno 2] RADOS object not found (error opening pool '" + spec.pool() + "')");
         return client.connect()
                 .thenCompose(images -> queue(images).add(spec, fromTrash))
-                .thenApply(task -> Outcome.output(task.line()));
+                .thenApply(task -> CommandHandlerResult.output(task.line()));
     }
 
-    private CompletableFuture<Outcome> list(CommandCall call, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<CommandHandlerResult> list(CommandInvocation call, Predicate<ImageSpec> allowed) {
         String id = call.string("task_id", "");
         return visible(allowed)
                 .thenApply(tasks -> id.isEmpty()
                         ? Json.list(tasks, QueuedRemovalTask::listed)
                         : named(tasks, id).listed())
-                .thenApply(json -> CommandOutputs.indented(json));
+                .thenApply(json -> CommandOutputFormats.indented(json));
     }
 
-    private CompletableFuture<Outcome> cancel(CommandCall call, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<CommandHandlerResult> cancel(CommandInvocation call, Predicate<ImageSpec> allowed) {
         return visible(allowed)
                 .thenApply(tasks -> named(tasks, call.string("task_id")))
                 .thenCompose(task -> Objects.requireNonNull(queue).cancel(task))
-                .thenApply(canceled -> Outcome.text(""));
+                .thenApply(canceled -> CommandHandlerResult.text(""));
     }
 
     private CompletableFuture<List<QueuedRemovalTask>> visible(Predicate<ImageSpec> allowed) {

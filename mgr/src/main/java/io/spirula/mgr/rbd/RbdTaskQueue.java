@@ -2,8 +2,8 @@ package io.spirula.mgr.rbd;
 
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
@@ -105,7 +105,7 @@ final class RbdTaskQueue {
                 });
     }
 
-    private QueuedRemovalTask create(ImageSpec spec, boolean fromTrash, RbdBackend.ImageLookup found) {
+    private QueuedRemovalTask create(ImageSpec spec, boolean fromTrash, RbdBackend.RemovalPrecheckResult found) {
         CommandException refusal = found.refusal();
         if (refusal != null) {
             throw refusal;
@@ -269,7 +269,7 @@ final class RbdTaskQueue {
     }
 
     private void retryLater(QueuedRemovalTask queued, Throwable error) {
-        String why = CommandCall.shown(refusal(error).text());
+        String why = CommandInvocation.shown(refusal(error).text());
         LOG.info("{}: {}", queued.task.message(), why);
         queued.retryLater(why, reactor.clock().now());
         busy.remove(queued);

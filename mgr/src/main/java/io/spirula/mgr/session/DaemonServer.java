@@ -8,11 +8,11 @@ import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.FairRequestQueue;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
@@ -29,14 +29,14 @@ import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.message.mgr.MgrReport;
 import io.spirula.common.message.mgr.RbdImageIoStats;
 import io.spirula.common.message.osd.PgStatsReport;
-import io.spirula.common.mgrlink.MonitorLink;
+import io.spirula.common.mgrlink.MgrToMonInterface;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.stats.DaemonReports;
 import io.spirula.mgr.stats.ServiceDaemonRegistry;
 import java.util.LinkedHashSet;
@@ -57,9 +57,9 @@ public final class DaemonServer implements Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(DaemonServer.class);
 
     private final ClusterView cluster;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final DaemonReports reports;
-    private final Listener listener;
+    private final DaemonReportListener listener;
     private final FairRequestQueue queue;
     private final AuthSettings auth;
     private final Uuid fsid;
@@ -73,7 +73,7 @@ public final class DaemonServer implements Dispatcher {
     private boolean active;
 
     /** Receives callbacks for the daemon reports that the manager must pass on to its monitor. */
-    public interface Listener {
+    public interface DaemonReportListener {
         /** Called after an OSD's statistics have been stored. */
         void statisticsReported(PgStatsReport report);
 
@@ -83,9 +83,9 @@ public final class DaemonServer implements Dispatcher {
 
     public DaemonServer(
             ClusterView cluster,
-            MonitorClient monitor,
+            LocalMonitorClient monitor,
             DaemonReports reports,
-            Listener listener,
+            DaemonReportListener listener,
             AuthSettings auth,
             Reactor reactor,
             Config config) {
@@ -118,12 +118,12 @@ public final class DaemonServer implements Dispatcher {
     }
 
     private boolean isDownOsd(EntityName name) {
-        return name.type() == EntityType.OSD && !cluster.osdMap().isUp(OsdIds.of(name));
+        return name.type() == EntityType.OSD && !cluster.osdMap().isUp(OsdIdParser.of(name));
     }
 
     /** Sends a message to an OSD. Returns false if the OSD is not connected. */
     public boolean send(int osd, Message message) {
-        Optional<Connection> to = newest(OsdIds.name(osd));
+        Optional<Connection> to = newest(OsdIdParser.name(osd));
         to.ifPresent(connection -> connection.send(message));
         return to.isPresent();
     }
@@ -219,8 +219,9 @@ public final class DaemonServer implements Dispatcher {
     @Override
     public void denied(Connection connection, MessageType<?> type) {
         AuthenticatedPeer peer = connection.authenticated();
-        EntityName name = peer == null ? CommandCall.Caller.NOBODY.name() : peer.name();
-        monitor.denied(new CommandCall.Caller(name, connection.peerId(), connection.peerAddrs()), "message=" + type);
+        EntityName name = peer == null ? CommandInvocation.Caller.NOBODY.name() : peer.name();
+        monitor.denied(
+                new CommandInvocation.Caller(name, connection.peerId(), connection.peerAddrs()), "message=" + type);
     }
 
     private void handle(Connection connection, AuthenticatedPeer peer, Message message, Runnable done) {
@@ -302,7 +303,7 @@ public final class DaemonServer implements Dispatcher {
     }
 
     private void stats(AuthenticatedPeer peer, PgStatsReport m) {
-        int osd = OsdIds.of(peer.name());
+        int osd = OsdIdParser.of(peer.name());
         if (osd < 0 || !m.fsid().equals(fsid)) {
             return;
         }
@@ -316,8 +317,8 @@ public final class DaemonServer implements Dispatcher {
             AuthenticatedPeer peer,
             Message command,
             Runnable done,
-            Function<Outcome, Message> reply) {
-        var client = new MonitorLink.CommandSender(
+            Function<CommandHandlerResult, Message> reply) {
+        var client = new MgrToMonInterface.CommandSender(
                 peer, connection.peerId(), connection.peerAddrs(), connection.socketAddr());
         monitor.clientCommand(client, command, outcome -> {
             done.run();

@@ -20,20 +20,20 @@ public final class MdsPerfCounters {
         static final Report NONE = new Report(Map.of(), 0);
     }
 
-    private static final class Daemon {
+    private static final class PerDaemonCounters {
         private final NavigableMap<String, PerfCounterType> declared = new TreeMap<>();
         private Report latest = Report.NONE;
         private Report before = Report.NONE;
     }
 
-    private final Map<Long, Daemon> daemons = new TreeMap<>();
+    private final Map<Long, PerDaemonCounters> daemons = new TreeMap<>();
 
     /**
      * Stores the performance counters from the report of the MDS with global id {@code gid}. Fails with MalformedInput
      * if the values do not match the declared counters.
      */
     public void apply(long gid, MgrReport m, long nowNanos) {
-        Daemon daemon = daemons.computeIfAbsent(gid, g -> new Daemon());
+        PerDaemonCounters daemon = daemons.computeIfAbsent(gid, g -> new PerDaemonCounters());
         m.declareTypes().forEach(type -> daemon.declared.put(type.path(), type));
         m.undeclareTypes().forEach(daemon.declared::remove);
         if (daemon.declared.size() > DECLARED_MAX) {
@@ -61,7 +61,7 @@ public final class MdsPerfCounters {
 
     /** Returns the latest performance counter values of an MDS, by counter path. */
     public Map<String, Long> values(long gid) {
-        Daemon daemon = daemons.get(gid);
+        PerDaemonCounters daemon = daemons.get(gid);
         return daemon == null ? Map.of() : daemon.latest.values;
     }
 
@@ -72,7 +72,7 @@ public final class MdsPerfCounters {
 
     /** Returns the increase of a counter per second between the last two reports, or 0 if it is unknown. */
     public long rate(long gid, String path) {
-        Daemon daemon = daemons.get(gid);
+        PerDaemonCounters daemon = daemons.get(gid);
         Long before = daemon == null ? null : daemon.before.values.get(path);
         return daemon == null || before == null
                 ? 0

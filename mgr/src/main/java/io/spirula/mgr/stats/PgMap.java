@@ -6,10 +6,10 @@ import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.osd.PgStatsReport;
+import io.spirula.common.pg.LastScrubStamps;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
-import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.EVersion;
@@ -46,9 +46,9 @@ public final class PgMap extends PgStatsAggregates {
     private OsdMap followed = OsdMap.empty(Uuid.ZERO);
 
     /** The sums of all statistics at one point in time, from which rates are computed. */
-    private record Sample(Instant at, Map<Long, ObjectStats> byPool) {}
+    private record StatsSumSample(Instant at, Map<Long, ObjectStats> byPool) {}
 
-    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+    private final ArrayDeque<StatsSumSample> samples = new ArrayDeque<>();
 
     /** Removes the statistics of all placement groups and OSDs. */
     public void clear() {
@@ -165,7 +165,7 @@ public final class PgMap extends PgStatsAggregates {
      */
     private static PgStats unreportedStats(Instant now) {
         PgStats.StateTimestamps stamps = new PgStats.StateTimestamps(now, now, now, now, now, now, now, now, now, now);
-        ScrubHistory scrub = new ScrubHistory(EVersion.ZERO, now, EVersion.ZERO, now, now);
+        LastScrubStamps scrub = new LastScrubStamps(EVersion.ZERO, now, EVersion.ZERO, now, now);
         return PgStats.EMPTY.with(b -> {
             b.stamps = stamps;
             b.scrub = scrub;
@@ -203,7 +203,7 @@ public final class PgMap extends PgStatsAggregates {
         if (!samples.isEmpty() && samples.getLast().at.plus(SAMPLE_INTERVAL).isAfter(now)) {
             return;
         }
-        samples.addLast(new Sample(now, byPool()));
+        samples.addLast(new StatsSumSample(now, byPool()));
         while (samples.size() > 2 && samples.getFirst().at.plus(RATE_WINDOW).isBefore(now)) {
             samples.removeFirst();
         }
@@ -290,8 +290,8 @@ public final class PgMap extends PgStatsAggregates {
         if (samples.size() < 2) {
             return PgStatsDelta.ZERO;
         }
-        Sample first = samples.getFirst();
-        Sample last = samples.getLast();
+        StatsSumSample first = samples.getFirst();
+        StatsSumSample last = samples.getLast();
         ObjectStats sum = ObjectStats.ZERO;
         for (Map.Entry<Long, ObjectStats> e : last.byPool.entrySet()) {
             ObjectStats before = first.byPool.get(e.getKey());

@@ -1,8 +1,8 @@
 package io.spirula.mgr.stats;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
 import io.spirula.common.mgrlink.ManagerReport;
@@ -207,7 +207,7 @@ public final class ServiceDaemonRegistry {
                             .put("start_stamp", TimestampFormat.iso(d.started))
                             .put("gid", d.globalId)
                             .put("addr", d.addr.hostPortNonce())
-                            .put("metadata", CommandOutputs.object(d.metadata))
+                            .put("metadata", CommandOutputFormats.object(d.metadata))
                             .put("task_status", Json.object())));
             services.put(service, Json.object().put("daemons", list));
         });
@@ -227,7 +227,7 @@ public final class ServiceDaemonRegistry {
                     Json.object()
                             .put("status_stamp", TimestampFormat.iso(d.statusChanged))
                             .put("last_beacon", TimestampFormat.iso(d.seen))
-                            .put("status", CommandOutputs.object(d.status))));
+                            .put("status", CommandOutputFormats.object(d.status))));
             services.put(service, list);
         });
         return services;
@@ -242,7 +242,10 @@ public final class ServiceDaemonRegistry {
                     .filter(Objects::nonNull)
                     .distinct()
                     .count();
-            out.append("\n    ").append(CommandCall.shown(service)).append(": ").append(members.size());
+            out.append("\n    ")
+                    .append(CommandInvocation.shown(service))
+                    .append(": ")
+                    .append(members.size());
             out.append(members.size() > 1 ? " daemons active" : " daemon active");
             out.append(hosts > 0 ? " (" + hosts + " hosts)" : "");
         });

@@ -4,14 +4,14 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.ConfigAccessPolicy;
 import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.format.TextTable;
@@ -41,7 +41,7 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
         commands.on("config show-with-defaults", c -> table(c, withDefaults(state(c))));
     }
 
-    private ReportedDaemonConfigs.ReportedConfig state(CommandCall call) {
+    private ReportedDaemonConfigs.ReportedConfig state(CommandInvocation call) {
         ReportedDaemonConfigs.ReportedConfig state = withSecrets(call);
         TreeMap<String, NavigableMap<Integer, String>> values = new TreeMap<>(state.values());
         values.replaceAll((option, levels) -> {
@@ -54,7 +54,7 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
         return new ReportedDaemonConfigs.ReportedConfig(values, ignored);
     }
 
-    private ReportedDaemonConfigs.ReportedConfig withSecrets(CommandCall call) {
+    private ReportedDaemonConfigs.ReportedConfig withSecrets(CommandInvocation call) {
         String who = call.string("who");
         for (Config config : here) {
             if (config.name().toString().equals(who)) {
@@ -90,7 +90,7 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
         return new ReportedDaemonConfigs.ReportedConfig(all, state.ignored());
     }
 
-    private Outcome show(CommandCall call) {
+    private CommandHandlerResult show(CommandInvocation call) {
         ReportedDaemonConfigs.ReportedConfig state = state(call);
         if (!call.has("key")) {
             return table(call, state);
@@ -99,10 +99,11 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
         Option option = OptionTable.find(key);
         NavigableMap<Integer, String> levels = state.values().get(key);
         if (levels != null && !levels.isEmpty()) {
-            return Outcome.output(levels.lastEntry().getValue() + "\n");
+            return CommandHandlerResult.output(levels.lastEntry().getValue() + "\n");
         }
         refuseIf(levels == null && option == null, Errno.ENOENT, "");
-        return Outcome.output((option != null && option.name().equals(key) ? option.defaultFor(true) : "") + "\n");
+        return CommandHandlerResult.output(
+                (option != null && option.name().equals(key) ? option.defaultFor(true) : "") + "\n");
     }
 
     private static ReportedDaemonConfigs.ReportedConfig withDefaults(ReportedDaemonConfigs.ReportedConfig state) {
@@ -122,7 +123,7 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
         return level >= 0 && level < SOURCES.size() ? SOURCES.get(level) : Integer.toString(level);
     }
 
-    private static Outcome table(CommandCall call, ReportedDaemonConfigs.ReportedConfig state) {
+    private static CommandHandlerResult table(CommandInvocation call, ReportedDaemonConfigs.ReportedConfig state) {
 
         TextTable table = new TextTable("NAME", "VALUE", "SOURCE", "OVERRIDES", "IGNORES");
         List<Object> rows = new ArrayList<>();
@@ -135,8 +136,8 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
             weaker.remove(DEFAULT);
             Set<Map.Entry<Integer, String>> overridden = weaker.descendingMap().entrySet();
             String ignored = state.ignored().get(option);
-            String overrides =
-                    CommandOutputs.joined(Json.list(overridden, e -> source(e.getKey()) + "[" + e.getValue() + "]"));
+            String overrides = CommandOutputFormats.joined(
+                    Json.list(overridden, e -> source(e.getKey()) + "[" + e.getValue() + "]"));
             table.row(
                     option,
                     value.getValue(),
@@ -155,7 +156,7 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
             }
             rows.add(row);
         });
-        return CommandOutputs.of(call, table::toString, () -> rows);
+        return CommandOutputFormats.of(call, table::toString, () -> rows);
     }
 
     private static Json sourced(String source, String value) {

@@ -1,9 +1,9 @@
 package io.spirula.mgr.status;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.NumberFormats;
@@ -38,15 +38,16 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsPerfCounters 
         private final SortedMap<String, List<String>> versions = new TreeMap<>();
     }
 
-    public Outcome handle(CommandCall call) {
+    public CommandHandlerResult handle(CommandInvocation call) {
         FsMap map = cluster.fsMap().limitedTo(call.sender().caps()::seesFileSystem);
         String only = call.string("fs");
         if (!only.isEmpty() && map.idOf(only) == FsMap.NONE) {
             // Ceph's module returns a positive number here, which tools take for success.
-            return new Outcome(Errno.EINVAL, "Invalid filesystem: " + CommandCall.shown(only), Bytes.EMPTY, false);
+            return new CommandHandlerResult(
+                    Errno.EINVAL, "Invalid filesystem: " + CommandInvocation.shown(only), Bytes.EMPTY, false);
         }
         StatusOutput answer = answer(map, only);
-        return Outcome.output(
+        return CommandHandlerResult.output(
                 call.format().equals("plain")
                         ? answer.text.toString()
                         : Json.render(json(answer), call.format()).utf8().strip() + "\n");
@@ -152,7 +153,7 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsPerfCounters 
             members.put(counter + "s", value);
         }
         ranks.row(row);
-        answer.daemons.add(CommandOutputs.object(members));
+        answer.daemons.add(CommandOutputFormats.object(members));
         countVersion(answer, daemon);
     }
 }

@@ -2,27 +2,29 @@ package io.spirula.mgr.status;
 
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.stats.PgMap;
 import io.spirula.mgr.stats.ServiceDaemonRegistry;
 import java.util.List;
 
 /** The commands for services, devices and I/O rates. Sources: mgr/DaemonServer.cc, pybind/mgr/devicehealth, iostat. */
-public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, ServiceDaemonRegistry serviceDaemons) {
+public record ServiceAndDeviceCommands(LocalMonitorClient monitor, PgMap pgMap, ServiceDaemonRegistry serviceDaemons) {
     public void register(CommandCatalog commands) {
         commands.json("service dump", c -> serviceDaemons.dump());
         commands.json("service status", c -> serviceDaemons.status());
         commands.on("device ls", c -> noDevices(c, "DEVICE", "HOST:DEV", "DAEMONS", "WEAR", "LIFE EXPECTANCY"));
-        commands.on("device info", c -> Outcome.refused(Errno.ENOENT, "device " + c.string("devid") + " not found"));
+        commands.on(
+                "device info",
+                c -> CommandHandlerResult.refused(Errno.ENOENT, "device " + c.string("devid") + " not found"));
         commands.on("device ls-by-daemon", ServiceAndDeviceCommands::devicesOf);
         commands.on("device ls-by-host", c -> noDevices(c, "DEVICE", "DEV", "DAEMONS", "EXPECTED FAILURE"));
         commands.on("device monitoring on", c -> monitoring(true));
@@ -30,16 +32,16 @@ public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, Servi
         commands.on("iostat", this::iostat);
     }
 
-    private Outcome monitoring(boolean on) {
+    private CommandHandlerResult monitoring(boolean on) {
         monitor.setOption("mgr", "mgr/devicehealth/enable_monitoring", Boolean.toString(on));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private static Outcome noDevices(CommandCall call, String... headings) {
-        return CommandOutputs.of(call, new TextTable(headings)::toString, List::of);
+    private static CommandHandlerResult noDevices(CommandInvocation call, String... headings) {
+        return CommandOutputFormats.of(call, new TextTable(headings)::toString, List::of);
     }
 
-    private static Outcome devicesOf(CommandCall call) {
+    private static CommandHandlerResult devicesOf(CommandInvocation call) {
         invalidIf(
                 !DaemonConfigCommands.isDaemonName(call.string("who")),
                 call.string("who") + " is not a valid daemon name");
@@ -50,7 +52,7 @@ public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, Servi
      * Returns a line with the current rates of clients' reads and writes, optionally below a heading. Source:
      * pybind/mgr/iostat.
      */
-    private Outcome iostat(CommandCall call) {
+    private CommandHandlerResult iostat(CommandInvocation call) {
         long width = call.integer("width", 80);
         invalidIf(width < 0 || width > 10_000, "no terminal is " + width + " columns wide");
         PgStatsDelta now = pgMap.delta(null);
@@ -72,7 +74,7 @@ public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, Servi
             String rule = ("+" + "-".repeat(column)).repeat(headings.size()) + "+\n";
             out.append(rule).append(line(headings, column)).append(rule);
         }
-        return Outcome.output(out.append(line(values, column)).toString());
+        return CommandHandlerResult.output(out.append(line(values, column)).toString());
     }
 
     private static String line(List<String> cells, int width) {

@@ -2,9 +2,9 @@ package io.spirula.mgr.volumes;
 
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.MdsCompat;
 import io.spirula.common.maps.fs.MdsInfo;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  *
  * @param allowed tests whether the sender's caps permit the command with the given arguments
  */
-record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) {
+record QuiesceCommand(CommandInvocation call, Predicate<Map<String, String>> allowed) {
     private static final int MAX_MEMBERS = 1024;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -35,7 +35,7 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
      * Sends the quiesce command to MDS rank 0, and returns the reply. Callers must handle errors in three forms: a
      * thrown {@code CommandException}, a failed future, or a result with an errno.
      */
-    CompletableFuture<Outcome> run(SubvolumeBackend client, SubvolumeBackend.Volume volume, MdsMap fs) {
+    CompletableFuture<CommandHandlerResult> run(SubvolumeBackend client, SubvolumeBackend.Volume volume, MdsMap fs) {
         MdsInfo leader = fs.holder(0);
         if (leader == null || leader.state() != MdsState.ACTIVE) {
             return refused(Errno.EAGAIN, "rank 0 of '" + fs.name() + "' is not active, try again");
@@ -47,7 +47,7 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
         long named = call.integer("with_leader", leader.gid());
         refuseIf(!fs.daemons().containsKey(named), Errno.ENOENT, "mds." + named + " does not serve this volume");
         if (call.flag("leader")) {
-            return CompletableFuture.completedFuture(Outcome.output("mds." + named + "\n")
+            return CompletableFuture.completedFuture(CommandHandlerResult.output("mds." + named + "\n")
                     .withText("Resolved the quiesce leader for volume '" + fs.name() + "' as gid " + named));
         }
         List<String> members = call.strings("members");
@@ -57,15 +57,15 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
                 .thenCompose(paths -> client.tell(leader, forRank(paths), timeout));
     }
 
-    private static CompletableFuture<Outcome> refused(int errno, String text) {
-        return CompletableFuture.completedFuture(Outcome.refused(errno, text));
+    private static CompletableFuture<CommandHandlerResult> refused(int errno, String text) {
+        return CompletableFuture.completedFuture(CommandHandlerResult.refused(errno, text));
     }
 
     /**
      * Builds the {@code fs subvolume getpath} command that resolves a member of a quiesce set to its path. First checks
      * that the sender's caps permit access to that subvolume and its subvolume group.
      */
-    private CommandCall getpath(String member) {
+    private CommandInvocation getpath(String member) {
         String[] names = member.replaceAll("^(file:)?/*|(?<!/)/+$", "").split("/", -1);
         refuseIf(
                 names.length > 2,
@@ -79,7 +79,8 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
         }
         refuseIf(!allowed.test(arguments), Errno.EACCES, "access denied to the member '" + member + "'");
         arguments.keySet().retainAll(List.of("vol_name", "group_name", "sub_name"));
-        return new CommandCall("fs subvolume getpath", Map.copyOf(arguments), Bytes.EMPTY, call.sender(), List.of());
+        return new CommandInvocation(
+                "fs subvolume getpath", Map.copyOf(arguments), Bytes.EMPTY, call.sender(), List.of());
     }
 
     /**

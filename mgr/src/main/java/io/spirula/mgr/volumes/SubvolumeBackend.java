@@ -1,8 +1,8 @@
 package io.spirula.mgr.volumes;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.fs.MdsInfo;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 public interface SubvolumeBackend {
     /** Creates the backend through which the manager works on CephFS subvolumes. */
     @FunctionalInterface
-    interface Connector {
+    interface SubvolumeBackendFactory {
         /**
          * Creates the backend without blocking. {@code client} holds the entity name, the cephx key and the monitor
          * addresses.
@@ -44,19 +44,19 @@ public interface SubvolumeBackend {
      * Runs a command of {@code fs subvolume}, {@code fs subvolumegroup} or {@code fs clone}. Not for the commands that
      * manage cephx keys, such as {@code fs subvolume authorize}.
      */
-    CompletableFuture<Outcome> run(Volume volume, CommandCall call);
+    CompletableFuture<CommandHandlerResult> run(Volume volume, CommandInvocation call);
 
     /** Returns the path, data pool and RADOS namespace of the subvolume that a command names. */
-    CompletableFuture<SubvolumeLocation> locate(Volume volume, CommandCall call);
+    CompletableFuture<SubvolumeLocation> locate(Volume volume, CommandInvocation call);
 
     /**
      * Returns the path of the subvolume that each command names. For an empty list, completes immediately instead of
      * queuing behind the volume's other jobs.
      */
-    CompletableFuture<List<String>> paths(Volume volume, List<CommandCall> calls);
+    CompletableFuture<List<String>> paths(Volume volume, List<CommandInvocation> calls);
 
     /** Sends a command to an MDS without retrying, as {@code ceph tell} does. It bypasses the volume's job queue. */
-    CompletableFuture<Outcome> tell(MdsInfo daemon, Json command, Duration timeout);
+    CompletableFuture<CommandHandlerResult> tell(MdsInfo daemon, Json command, Duration timeout);
 
     /** Returns the usage of a volume, which is empty if the volume never had a subvolume or a subvolume group. */
     CompletableFuture<Optional<VolumeUsage>> usage(Volume volume);

@@ -4,19 +4,19 @@ import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_DELETE;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.stats.PgMap;
 import java.util.List;
 import java.util.Map;
@@ -31,18 +31,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param config the monitor's configuration
  */
-record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, Config config) {
+record VolumeCommands(ClusterView cluster, LocalMonitorClient monitor, PgMap pgMap, Config config) {
     private static final String SURE = "--yes-i-really-mean-it";
 
     /** Runs a command of the monitors. The future fails if the command does. */
-    private CompletableFuture<Outcome> run(String prefix, Map<String, Object> arguments) {
+    private CompletableFuture<CommandHandlerResult> run(String prefix, Map<String, Object> arguments) {
         monitor.stageCommand(prefix, arguments);
         return monitor.commit();
     }
 
-    Outcome list(CommandCall call) {
+    CommandHandlerResult list(CommandInvocation call) {
         FsMap visible = cluster.fsMap().limitedTo(call.sender().caps()::seesFileSystem);
-        return CommandOutputs.indented(
+        return CommandOutputFormats.indented(
                 Json.list(visible.fileSystems().values(), fs -> Json.object().put("name", fs.name())));
     }
 
@@ -50,7 +50,7 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
      * Handles {@code fs volume create}: creates a file system with its pools. If a step fails, the pools are kept, and
      * repeating the command completes the volume.
      */
-    CompletableFuture<Outcome> create(CommandCall call) {
+    CompletableFuture<CommandHandlerResult> create(CommandInvocation call) {
         String name = call.string("name");
         if (!call.string("meta_pool").isEmpty() || !call.string("data_pool").isEmpty()) {
             refuseIf(call.string("data_pool").isEmpty(), Errno.EINVAL, "data pool name isn't passed");
@@ -69,13 +69,13 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
                 .thenCompose(o -> createOn(name, metadata, data));
     }
 
-    private CompletableFuture<Outcome> createOn(String name, String metadata, String data) {
+    private CompletableFuture<CommandHandlerResult> createOn(String name, String metadata, String data) {
         return run("fs new", Map.of("fs_name", name, "metadata", metadata, "data", data))
-                .thenApply(o -> Outcome.text("Volume created successfully (no MDS daemons created)"));
+                .thenApply(o -> CommandHandlerResult.text("Volume created successfully (no MDS daemons created)"));
     }
 
     /** Renames the file system of a volume. Idempotent: also succeeds if it has already been renamed. */
-    CompletableFuture<Outcome> renameFileSystem(CommandCall call) {
+    CompletableFuture<CommandHandlerResult> renameFileSystem(CommandInvocation call) {
         refuseIf(
                 !call.flag("yes_i_really_mean_it"),
                 Errno.EPERM,
@@ -99,7 +99,7 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
         return String.valueOf(cluster.osdMap().poolName(id));
     }
 
-    CompletableFuture<Outcome> remove(CommandCall call) {
+    CompletableFuture<CommandHandlerResult> remove(CommandInvocation call) {
         String name = call.string("vol_name");
         refuseIf(
                 !call.string("yes-i-really-mean-it").equals(SURE),
@@ -116,17 +116,19 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
         MdsMap fs = orMissing(map.fileSystems().get(map.idOf(name)), "volume " + name + " doesn't exist");
         String metadata = pool(fs.metadataPool());
         List<String> data = fs.dataPools().stream().map(this::pool).toList();
-        CompletableFuture<Outcome> steps = run("fs fail", Map.of("fs_name", name, "yes_i_really_mean_it", true))
+        CompletableFuture<CommandHandlerResult> steps = run(
+                        "fs fail", Map.of("fs_name", name, "yes_i_really_mean_it", true))
                 .thenCompose(o -> run("fs rm", Map.of("fs_name", name, "yes_i_really_mean_it", true)));
         for (String pool : Stream.concat(Stream.of(metadata), data.stream()).toList()) {
             steps = steps.thenCompose(
                     o -> run("osd pool rm", Map.of("pool", pool, "pool2", pool, "yes_i_really_really_mean_it", true)));
         }
-        return steps.thenApply(o -> Outcome.output(
+        return steps.thenApply(o -> CommandHandlerResult.output(
                 "metadata pool: " + metadata + " data pool: ['" + String.join("', '", data) + "'] removed\n"));
     }
 
-    Outcome info(CommandCall call, MdsMap fs, List<String> monitors, SubvolumeBackend.@Nullable VolumeUsage usage) {
+    CommandHandlerResult info(
+            CommandInvocation call, MdsMap fs, List<String> monitors, SubvolumeBackend.@Nullable VolumeUsage usage) {
         Function<Long, Object> size = bytes -> call.flag("human_readable") ? NumberFormats.inWidth(bytes, 5) : bytes;
         Function<Long, Object> pool = id -> {
             PoolSpaceUsage space = PoolSpaceUsage.of(cluster.osdMap(), pgMap.digest(), id);
@@ -144,6 +146,6 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
                 Json.object()
                         .put("data", Json.list(fs.dataPools(), pool))
                         .put("metadata", List.of(pool.apply(fs.metadataPool()))));
-        return CommandOutputs.indented(usage == null ? json : json.put("used_size", size.apply(usage.bytes())));
+        return CommandOutputFormats.indented(usage == null ? json : json.put("used_size", size.apply(usage.bytes())));
     }
 }

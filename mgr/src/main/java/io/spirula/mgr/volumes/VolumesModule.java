@@ -4,20 +4,20 @@ import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
-import io.spirula.common.mgrlink.ModuleClient;
-import io.spirula.common.mgrlink.MonitorChange;
+import io.spirula.common.mgrlink.MgrModuleIdentity;
+import io.spirula.common.mgrlink.MonitorStateChange;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.module.ModuleCephxKey;
@@ -43,11 +43,11 @@ import org.slf4j.LoggerFactory;
 public final class VolumesModule implements ManagerModule {
     private static final Logger LOG = LoggerFactory.getLogger(VolumesModule.class);
     private static final Pattern COMMANDS = Pattern.compile("fs (volume|subvolume|subvolumegroup|clone) .*|fs quiesce");
-    private static final Outcome NOT_READY =
-            Outcome.refused(Errno.EAGAIN, "the volumes module is not ready, try again");
+    private static final CommandHandlerResult NOT_READY =
+            CommandHandlerResult.refused(Errno.EAGAIN, "the volumes module is not ready, try again");
 
     private final ClusterView cluster;
-    private final MonitorClient monitor;
+    private final LocalMonitorClient monitor;
     private final Config config;
     private final Reactor reactor;
     private final VolumeCommands volumes;
@@ -63,7 +63,7 @@ public final class VolumesModule implements ManagerModule {
     /** The ids of the file systems with a background clone or purge job in flight. */
     private final Set<Integer> working = new TreeSet<>();
 
-    private final SubvolumeBackend.@Nullable Connector connector;
+    private final SubvolumeBackend.@Nullable SubvolumeBackendFactory connector;
     private @Nullable SubvolumeBackend subvolumes;
 
     /** The cephx key and the monmap epoch with which {@link #subvolumes} was connected. */
@@ -76,9 +76,9 @@ public final class VolumesModule implements ManagerModule {
      * @param config the monitor's configuration
      */
     public VolumesModule(
-            SubvolumeBackend.@Nullable Connector connector,
+            SubvolumeBackend.@Nullable SubvolumeBackendFactory connector,
             ClusterView cluster,
-            MonitorClient monitor,
+            LocalMonitorClient monitor,
             PgMap pgMap,
             Config config,
             Reactor reactor) {
@@ -91,7 +91,7 @@ public final class VolumesModule implements ManagerModule {
         // No concurrency limit here: the backend serializes the commands of each volume.
         waiting = new ModuleCommandQueue(reactor, monitor, Integer.MAX_VALUE);
         volumes = new VolumeCommands(cluster, monitor, pgMap, config);
-        moduleKey = new ModuleCephxKey(cluster, monitor, ModuleClient.VOLUMES);
+        moduleKey = new ModuleCephxKey(cluster, monitor, MgrModuleIdentity.VOLUMES);
     }
 
     @Override
@@ -104,7 +104,10 @@ public final class VolumesModule implements ManagerModule {
     }
 
     private void handle(
-            CommandSpec spec, CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+            CommandSpec spec,
+            CommandInvocation call,
+            Predicate<Map<String, String>> allowed,
+            Consumer<CommandHandlerResult> reply) {
         // The module works with all capabilities, so the sender's limit to some file systems is checked here.
         String volume = call.string(spec.prefix().equals("fs volume create") ? "name" : "vol_name");
         MonCaps caps = call.sender().caps();
@@ -112,7 +115,8 @@ public final class VolumesModule implements ManagerModule {
             if (spec.isWrite() && caps.allows("fs", "w")
                     ? !caps.changesFileSystem(name)
                     : !spec.prefix().equals("fs volume ls") && !caps.seesFileSystem(name)) {
-                reply.accept(Outcome.refused(Errno.EPERM, "Permission denied: '" + CommandCall.shown(name) + "'"));
+                reply.accept(CommandHandlerResult.refused(
+                        Errno.EPERM, "Permission denied: '" + CommandInvocation.shown(name) + "'"));
                 return;
             }
         }
@@ -128,16 +132,17 @@ public final class VolumesModule implements ManagerModule {
                 reply);
     }
 
-    private static Outcome refused(Throwable error) {
+    private static CommandHandlerResult refused(Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         if (cause instanceof CommandException r) {
-            return Outcome.refused(r.errno(), CommandCall.shown(r.text()));
+            return CommandHandlerResult.refused(r.errno(), CommandInvocation.shown(r.text()));
         }
         LOG.warn("a command for volumes has failed", cause);
-        return Outcome.refused(Errno.EIO, CommandCall.shown(cause.toString()));
+        return CommandHandlerResult.refused(Errno.EIO, CommandInvocation.shown(cause.toString()));
     }
 
-    private CompletableFuture<Outcome> run(CommandCall call, Predicate<Map<String, String>> allowed) {
+    private CompletableFuture<CommandHandlerResult> run(
+            CommandInvocation call, Predicate<Map<String, String>> allowed) {
         refuseIf(!call.string("earmark").isEmpty(), Errno.EOPNOTSUPP, "earmarks of subvolumes are not supported");
         refuseIf(
                 call.has("normalization") || call.has("casesensitive") && !call.flag("casesensitive"),
@@ -149,7 +154,7 @@ public final class VolumesModule implements ManagerModule {
             case "fs volume rm" -> volumes.remove(call);
             case "fs volume rename" ->
                 volumes.renameFileSystem(call)
-                        .thenCompose(o -> monitor.submit(new MonitorChange.RenameVolumePools(call)));
+                        .thenCompose(o -> monitor.submit(new MonitorStateChange.RenameVolumePools(call)));
             default -> {
                 String name = call.string("vol_name");
                 int id = cluster.fsMap().idOf(name);
@@ -168,8 +173,8 @@ public final class VolumesModule implements ManagerModule {
         };
     }
 
-    private CompletableFuture<Outcome> run(
-            CommandCall call, Predicate<Map<String, String>> allowed, MdsMap fs, SubvolumeBackend.Volume volume) {
+    private CompletableFuture<CommandHandlerResult> run(
+            CommandInvocation call, Predicate<Map<String, String>> allowed, MdsMap fs, SubvolumeBackend.Volume volume) {
         SubvolumeBackend client = subvolumes();
         if (client == null) {
             return CompletableFuture.completedFuture(NOT_READY);
@@ -182,7 +187,8 @@ public final class VolumesModule implements ManagerModule {
             case "fs subvolume authorize", "fs subvolume deauthorize", "fs subvolume authorized_list" ->
                 client.locate(volume, call)
                         .thenComposeAsync(
-                                place -> monitor.submit(new MonitorChange.SubvolumeAccess(call, place)), reactor);
+                                place -> monitor.submit(new MonitorStateChange.RunSubvolumeAuthCommand(call, place)),
+                                reactor);
             case "fs subvolume create", "fs subvolume rm", "fs subvolume snapshot rm", "fs subvolume snapshot clone" ->
                 client.run(volume, call)
                         .whenCompleteAsync(

@@ -3,7 +3,7 @@ package io.spirula.mgr.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.env.ManualReactor;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +19,8 @@ class ManagerTaskQueueTest {
             new ManagerTaskQueue(reactor, state -> terms.add(state.term()), Assertions::fail);
 
     private void update(long term) {
-        inbox.update(new MonitorState(
-                MonitorState.Role.ACTIVE,
+        inbox.update(new MonitorStateSnapshot(
+                MonitorStateSnapshot.ManagerRole.ACTIVE,
                 term,
                 null,
                 0,

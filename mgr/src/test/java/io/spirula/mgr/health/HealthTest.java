@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.Racks;
@@ -56,7 +56,7 @@ class HealthTest {
     private void report(int seed, long state, Instant since) {
         PgStats.StateTimestamps stamps =
                 new PgStats.StateTimestamps(since, since, since, since, since, since, since, since, since, since);
-        PgStats.Mapping mapping = new PgStats.Mapping(List.of(0, 2, 4), 0, List.of(0, 2, 4), 0, 1);
+        PgStats.UpActingMapping mapping = new PgStats.UpActingMapping(List.of(0, 2, 4), 0, List.of(0, 2, 4), 0, 1);
         PgStats stats = PgStats.EMPTY.with(b -> {
             b.reportedSequence = 1;
             b.reportedEpoch = 5;
@@ -181,16 +181,17 @@ class HealthTest {
     @Test
     void slowRequestsAreAddedUpOverTheDaemons() {
         DaemonSlowOps daemons = new DaemonSlowOps();
-        daemons.apply(OsdIds.name(2), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 3 | 40L << 32)));
+        daemons.apply(OsdIdParser.name(2), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 3 | 40L << 32)));
         assertThat(collect(daemons::check).get("SLOW_OPS"))
                 .extracting(HealthCheck::summary)
                 .isEqualTo("3 slow ops, oldest one blocked for 40 sec, osd.2 has slow ops");
-        daemons.apply(OsdIds.name(10), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 1 | 31L << 32)));
+        daemons.apply(
+                OsdIdParser.name(10), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 1 | 31L << 32)));
         assertThat(collect(daemons::check).get("SLOW_OPS"))
                 .extracting(HealthCheck::summary)
                 .isEqualTo("4 slow ops, oldest one blocked for 40 sec, daemons [osd.2,osd.10] have slow ops.");
-        daemons.apply(OsdIds.name(2), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 0)));
-        daemons.forgetIf(OsdIds.name(10)::equals);
+        daemons.apply(OsdIdParser.name(2), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 0)));
+        daemons.forgetIf(OsdIdParser.name(10)::equals);
         assertThat(collect(daemons::check)).isEmpty();
     }
 

@@ -43,7 +43,7 @@ class OkToStopReportTest {
             b.reportedSequence = 1;
             b.reportedEpoch = 10;
             b.state = PgState.ACTIVE | (degraded ? PgState.DEGRADED : PgState.CLEAN);
-            b.mapping = new PgStats.Mapping(acting, 0, acting, 0, 1);
+            b.mapping = new PgStats.UpActingMapping(acting, 0, acting, 0, 1);
             b.availNoMissing = complete;
         });
     }

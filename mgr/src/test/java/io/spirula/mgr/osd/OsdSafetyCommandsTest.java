@@ -69,7 +69,7 @@ class OsdSafetyCommandsTest {
             b.reportedSequence = sequence;
             b.reportedEpoch = 10;
             b.state = state;
-            b.mapping = new PgStats.Mapping(List.of(1), 1, List.of(0), 0, 1);
+            b.mapping = new PgStats.UpActingMapping(List.of(1), 1, List.of(0), 0, 1);
         })));
     }
 

@@ -46,7 +46,7 @@ class PgStateExplainerTest {
             b.created = 1;
             b.lastEpochClean = 5;
             b.stats = sums;
-            b.mapping = new PgStats.Mapping(acting, acting.getFirst(), acting, acting.getFirst(), 1);
+            b.mapping = new PgStats.UpActingMapping(acting, acting.getFirst(), acting, acting.getFirst(), 1);
             b.stamps = stamps;
             b.blockedBy = blockedBy;
         });

@@ -3,10 +3,10 @@ package io.spirula.mgr.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.env.Clock;
+import io.spirula.common.maps.InitialOsdMap;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
-import io.spirula.common.maps.SimpleOsdMap;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
@@ -47,7 +47,7 @@ class ProgressTrackerTest {
     private final TreeMap<PgId, PgStats> pgs = new TreeMap<>();
 
     private static OsdMap up() {
-        OsdMap plain = SimpleOsdMap.withPool(SimpleOsdMap.of(Uuid.ZERO, Instant.EPOCH, 4, "osd"), 2, 2);
+        OsdMap plain = InitialOsdMap.withPool(InitialOsdMap.of(Uuid.ZERO, Instant.EPOCH, 4, "osd"), 2, 2);
         List<OsdMapEntry> rows = new ArrayList<>();
         plain.osds()
                 .forEach(
@@ -75,7 +75,7 @@ class ProgressTrackerTest {
         weigh(1, 0);
         tick();
         assertThat(progress.events())
-                .extracting(ProgressTracker.Event::message)
+                .extracting(ProgressTracker.TrackedProgressEvent::message)
                 .containsExactly("Rebalancing after osd.1 marked out");
     }
 
@@ -85,10 +85,10 @@ class ProgressTrackerTest {
         weigh(1, 0);
         weigh(1, OsdMapEntry.IN);
         assertThat(progress.completed())
-                .extracting(ProgressTracker.Event::message)
+                .extracting(ProgressTracker.TrackedProgressEvent::message)
                 .containsExactly("Rebalancing after osd.1 marked out");
         assertThat(progress.events())
-                .extracting(ProgressTracker.Event::message)
+                .extracting(ProgressTracker.TrackedProgressEvent::message)
                 .containsExactly("Rebalancing after osd.1 marked in");
     }
 
@@ -125,21 +125,23 @@ class ProgressTrackerTest {
         report(1, BACKFILLING, 899);
         tick();
         assertThat(progress.events())
-                .extracting(ProgressTracker.Event::message)
+                .extracting(ProgressTracker.TrackedProgressEvent::message)
                 .containsExactly("Global Recovery Event");
         assertThat(progress.events().getFirst().remaining(now)).isNull();
         report(0, CLEAN, 0);
         report(1, BACKFILLING, 399);
         tick();
         tick();
-        ProgressTracker.Event event = progress.events().getFirst();
+        ProgressTracker.TrackedProgressEvent event = progress.events().getFirst();
         assertThat(event.done()).isEqualTo(0.6);
         // 600 of 1000 objects took ten seconds.
         assertThat(event.remaining(now)).isEqualTo(Duration.ofSeconds(6));
         report(1, CLEAN, 0);
         tick();
         assertThat(progress.events()).isEmpty();
-        assertThat(progress.completed()).extracting(ProgressTracker.Event::done).containsExactly(1.0);
+        assertThat(progress.completed())
+                .extracting(ProgressTracker.TrackedProgressEvent::done)
+                .containsExactly(1.0);
     }
 
     @Test
@@ -151,16 +153,16 @@ class ProgressTrackerTest {
         weigh(1, 0);
         tick();
         assertThat(progress.events())
-                .extracting(ProgressTracker.Event::message)
+                .extracting(ProgressTracker.TrackedProgressEvent::message)
                 .containsExactly("Rebalancing after osd.1 marked out");
         assertThat(progress.events().getFirst().done()).isZero(); // There has been no report since.
         weigh(1, OsdMapEntry.IN);
         tick();
         assertThat(progress.completed())
-                .extracting(ProgressTracker.Event::message)
+                .extracting(ProgressTracker.TrackedProgressEvent::message)
                 .containsExactly("Rebalancing after osd.1 marked out");
         assertThat(progress.events())
-                .extracting(ProgressTracker.Event::message)
+                .extracting(ProgressTracker.TrackedProgressEvent::message)
                 .containsExactly("Rebalancing after osd.1 marked in");
     }
 
@@ -179,12 +181,14 @@ class ProgressTrackerTest {
         int pgNum = map.pools().firstEntry().getValue().pgNum();
         for (int seed = 0; seed < pgNum; seed++) {
             tick(); // The event starts when all placement groups have reported.
-            assertThat(progress.events()).extracting(ProgressTracker.Event::osd).doesNotContain(1);
+            assertThat(progress.events())
+                    .extracting(ProgressTracker.TrackedProgressEvent::osd)
+                    .doesNotContain(1);
             report(seed, BACKFILLING, 10);
         }
         tick();
         assertThat(progress.events())
-                .extracting(ProgressTracker.Event::message)
+                .extracting(ProgressTracker.TrackedProgressEvent::message)
                 .contains("Rebalancing after osd.1 marked out", "Global Recovery Event");
         for (int seed = 0; seed < pgNum; seed++) {
             report(seed, CLEAN, 0);

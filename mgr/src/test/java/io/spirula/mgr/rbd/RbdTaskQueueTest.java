@@ -19,7 +19,7 @@ class RbdTaskQueueTest {
         RbdBackend images = (RbdBackend) Proxy.newProxyInstance(
                 RbdBackend.class.getClassLoader(), new Class<?>[] {RbdBackend.class}, (self, method, arguments) -> {
                     if (method.getName().equals("stored")) {
-                        return CompletableFuture.completedFuture(new RbdBackend.StoredTasks(tasks, 3));
+                        return CompletableFuture.completedFuture(new RbdBackend.StoredRemovalTasks(tasks, 3));
                     }
                     started.add(arguments[0]);
                     return new CompletableFuture<>();

@@ -2,10 +2,10 @@ package io.spirula.mgr.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.maps.InitialOsdMap;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
-import io.spirula.common.maps.SimpleOsdMap;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
@@ -27,7 +27,7 @@ class PgMapTest {
     private OsdMap map = at(50, 0, 1);
 
     private static OsdMap at(int epoch, Integer... up) {
-        OsdMap plain = SimpleOsdMap.withPool(SimpleOsdMap.of(Uuid.ZERO, Instant.EPOCH, 2, "osd"), 1, 1);
+        OsdMap plain = InitialOsdMap.withPool(InitialOsdMap.of(Uuid.ZERO, Instant.EPOCH, 2, "osd"), 1, 1);
         List<OsdMapEntry> rows = new ArrayList<>(plain.osds());
         for (int osd = 0; osd < rows.size(); osd++) {
             rows.set(osd, rows.get(osd).withState(OsdState.EXISTS | (List.of(up).contains(osd) ? OsdState.UP : 0)));
@@ -71,7 +71,7 @@ class PgMapTest {
         PgStats moving = PgStats.EMPTY.with(b -> {
             b.reportedSequence = 1;
             b.reportedEpoch = 50;
-            b.mapping = new PgStats.Mapping(List.of(1), 1, List.of(0), 0, 50);
+            b.mapping = new PgStats.UpActingMapping(List.of(1), 1, List.of(0), 0, 50);
         });
         PgId pg = new PgId(map.pools().firstKey(), 0);
         pgMap.apply(

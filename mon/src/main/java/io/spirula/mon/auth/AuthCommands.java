@@ -12,12 +12,12 @@ import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.auth.caps.CapsSyntaxException;
 import io.spirula.common.auth.caps.CapsValidator;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.EntityName;
@@ -51,7 +51,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
      *
      * @param errorMessage the error message if the name is invalid
      */
-    private static EntityName entity(CommandCall call, String errorMessage) {
+    private static EntityName entity(CommandInvocation call, String errorMessage) {
         try {
             return EntityName.parse(call.string("entity"));
         } catch (IllegalArgumentException e) {
@@ -59,11 +59,11 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         }
     }
 
-    private static EntityName entityToRead(CommandCall call) {
+    private static EntityName entityToRead(CommandInvocation call) {
         return entity(call, "invalid entity_auth " + call.string("entity"));
     }
 
-    static EntityName entityToChange(CommandCall call) {
+    static EntityName entityToChange(CommandInvocation call) {
         return entity(call, "bad entity name");
     }
 
@@ -71,14 +71,14 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         KeyType type = KeyType.named(name);
         if (type == null) {
             throw new CommandException(
-                    Errno.EINVAL, "invalid key type: " + CommandCall.shown(name) + " (use aes or aes256k)");
+                    Errno.EINVAL, "invalid key type: " + CommandInvocation.shown(name) + " (use aes or aes256k)");
         }
         return type;
     }
 
     /** Returns the cephx key type in the argument {@code key_type}, or null if the command has none. */
     @Nullable
-    KeyType askedType(CommandCall call) {
+    KeyType askedType(CommandInvocation call) {
         if (!call.has("key_type")) {
             return null;
         }
@@ -86,7 +86,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         return name.equals("preferred") ? auth.defaultType(entityToChange(call).type()) : typeNamed(name);
     }
 
-    private CryptoKey newKey(CommandCall call, EntityName name) {
+    private CryptoKey newKey(CommandInvocation call, EntityName name) {
         KeyType asked = askedType(call);
         return auth.newKey(asked == null ? auth.defaultType(name.type()) : asked);
     }
@@ -95,14 +95,14 @@ public record AuthCommands(AuthService auth, ConfigService config) {
      * Returns a warning if the command asks for a key type other than that of the existing key, or else an empty
      * string.
      */
-    private String typeRemark(CommandCall call, CryptoKey existing) {
+    private String typeRemark(CommandInvocation call, CryptoKey existing) {
         KeyType asked = askedType(call);
         return asked == null || asked == existing.type()
                 ? ""
                 : "the key exists and has the type " + existing.type() + ": 'ceph auth rotate' changes its type";
     }
 
-    private Outcome list(CommandCall call) {
+    private CommandHandlerResult list(CommandInvocation call) {
         SortedMap<EntityName, EntityAuth> all = auth.entities();
         if (!call.format().equals("plain")) {
             List<Object> entries = Json.list(all.entrySet(), e -> json(e.getKey(), e.getValue()));
@@ -113,52 +113,52 @@ public record AuthCommands(AuthService auth, ConfigService config) {
             out.append(name).append("\n\tkey: ").append(a.key().toBase64()).append('\n');
             a.caps().forEach((service, caps) -> out.append("\tcaps: [" + service + "] " + caps + "\n"));
         });
-        return Outcome.output(out.toString()).withText("installed auth entries:\n");
+        return CommandHandlerResult.output(out.toString()).withText("installed auth entries:\n");
     }
 
     private static Json json(EntityName name, EntityAuth a) {
         return Json.object()
                 .put("entity", name.toString())
                 .put("key", a.key().toBase64())
-                .put("caps", CommandOutputs.object(a.caps()));
+                .put("caps", CommandOutputFormats.object(a.caps()));
     }
 
-    private static Bytes printed(CommandCall call, SortedMap<EntityName, EntityAuth> entities) {
+    private static Bytes printed(CommandInvocation call, SortedMap<EntityName, EntityAuth> entities) {
         return call.format().equals("plain")
                 ? Bytes.of(new Keyring(entities).print())
                 : Json.render(Json.list(entities.entrySet(), e -> json(e.getKey(), e.getValue())), call.format());
     }
 
-    static Bytes printed(CommandCall call, EntityName name, EntityAuth a) {
+    static Bytes printed(CommandInvocation call, EntityName name, EntityAuth a) {
         return printed(call, new TreeMap<>(Map.of(name, a)));
     }
 
-    private Outcome export(CommandCall call) {
+    private CommandHandlerResult export(CommandInvocation call) {
         if (call.string("entity").isEmpty()) {
-            return Outcome.output(printed(call, auth.entities())).withText("exported master keyring");
+            return CommandHandlerResult.output(printed(call, auth.entities())).withText("exported master keyring");
         }
         EntityName name = entityToRead(call);
         EntityAuth a = orMissing(auth.entities().get(name), "no key for " + shown(CryptoKey.EMPTY));
-        return Outcome.output(printed(call, name, a)).withText("export " + shown(a.key()));
+        return CommandHandlerResult.output(printed(call, name, a)).withText("export " + shown(a.key()));
     }
 
     private static String shown(CryptoKey key) {
         return "auth(key=" + key.toBase64() + ")";
     }
 
-    private Outcome get(CommandCall call) {
+    private CommandHandlerResult get(CommandInvocation call) {
         EntityName name = entityToRead(call);
         EntityAuth a = orMissing(auth.entities().get(name), "failed to find " + name + " in keyring");
-        return Outcome.output(printed(call, name, a)).withText("exported keyring for " + name);
+        return CommandHandlerResult.output(printed(call, name, a)).withText("exported keyring for " + name);
     }
 
-    private Outcome getKey(CommandCall call) {
+    private CommandHandlerResult getKey(CommandInvocation call) {
         refuseIf(call.string("entity").isEmpty(), Errno.ENOENT, "don't have an entity without a name");
         EntityName name = entityToRead(call);
-        return Outcome.output(key(call, orMissing(auth.entities().get(name), "don't have " + name)));
+        return CommandHandlerResult.output(key(call, orMissing(auth.entities().get(name), "don't have " + name)));
     }
 
-    private static Bytes key(CommandCall call, EntityAuth a) {
+    private static Bytes key(CommandInvocation call, EntityAuth a) {
         return call.format().equals("plain")
                 ? Bytes.of(a.key().toBase64())
                 : Json.render(Json.object().put("key", a.key().toBase64()), call.format());
@@ -171,7 +171,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
      * @param check validates the parsed keyring; it throws if a key that the command needs has an unknown type
      */
     private static Keyring inputKeyring(
-            CommandCall call, Function<MalformedInput, String> errorMessage, UnaryOperator<Keyring> check) {
+            CommandInvocation call, Function<MalformedInput, String> errorMessage, UnaryOperator<Keyring> check) {
         try {
             return check.apply(Keyring.parse(call.input().utf8()));
         } catch (UnknownKeyType e) {
@@ -181,7 +181,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         }
     }
 
-    private Outcome importKeys(CommandCall call) {
+    private CommandHandlerResult importKeys(CommandInvocation call) {
         invalidIf(call.input().isEmpty(), "auth import: no data supplied");
         Keyring keyring =
                 inputKeyring(call, e -> "error decoding keyring " + e.getMessage(), Keyring::requireAllUsable);
@@ -189,11 +189,11 @@ public record AuthCommands(AuthService auth, ConfigService config) {
                 keyring.entries().values().stream().anyMatch(a -> a.caps().isEmpty()), "auth import: no caps supplied");
         keyring.entries().values().forEach(a -> auth.requireAllowed(a.key().type()));
         keyring.entries().forEach(auth::put);
-        return Outcome.committed("imported keyring");
+        return CommandHandlerResult.committed("imported keyring");
     }
 
     /** Returns the capabilities in a command's arguments: alternately a service and its capabilities. */
-    private static List<String> capsWords(CommandCall call) {
+    private static List<String> capsWords(CommandInvocation call) {
         List<String> words = call.strings("caps");
         invalidIf(words.size() % 2 != 0, "bad capabilities request; odd number of arguments");
         return words;
@@ -221,7 +221,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         return caps;
     }
 
-    private Outcome add(CommandCall call) {
+    private CommandHandlerResult add(CommandInvocation call) {
         List<String> words = capsWords(call);
         EntityName name = entityToChange(call);
         boolean hasKeyring = !call.input().isEmpty();
@@ -232,7 +232,8 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         EntityAuth given = keyring.find(name);
         invalidIf(hasKeyring && given == null, "key for " + name + " not found in provided keyring");
         if (given != null && !caps.isEmpty() && !given.caps().isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, "caps cannot be specified both in keyring and in command");
+            return CommandHandlerResult.refused(
+                    Errno.EINVAL, "caps cannot be specified both in keyring and in command");
         }
         EntityAuth wanted = new EntityAuth(
                 given == null ? newKey(call, name) : given.key(),
@@ -246,14 +247,15 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         invalidIf(asked != null && asked != type, "the key in the keyring has the type " + type);
         auth.requireAllowed(type);
         auth.put(name, wanted);
-        return Outcome.committed("added key for " + name);
+        return CommandHandlerResult.committed("added key for " + name);
     }
 
     /**
      * Returns the result of a command that adds an entity which already exists. It succeeds if the existing entry
      * matches the requested one, and fails otherwise. Ceph: exists_and_matches_entity.
      */
-    private static Outcome matching(EntityName name, EntityAuth known, EntityAuth wanted, boolean withKey) {
+    private static CommandHandlerResult matching(
+            EntityName name, EntityAuth known, EntityAuth wanted, boolean withKey) {
         String exists = "entity " + name + " exists but ";
         refuseIf(
                 withKey && !known.key().secret().equals(wanted.key().secret()),
@@ -265,7 +267,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
                     !e.getValue().equals(known.caps().get(e.getKey())),
                     exists + "cap " + e.getKey() + " does not match");
         }
-        return Outcome.text("");
+        return CommandHandlerResult.text("");
     }
 
     /**
@@ -275,14 +277,14 @@ public record AuthCommands(AuthService auth, ConfigService config) {
      * @param remark a warning for the sender about an existing entry, or an empty string
      */
     private record GetOrCreateResult(EntityAuth entity, boolean created, String remark) {
-        Outcome answer(Bytes output) {
+        CommandHandlerResult answer(Bytes output) {
             return created
-                    ? Outcome.committed("", output)
-                    : Outcome.output(output).withText(remark);
+                    ? CommandHandlerResult.committed("", output)
+                    : CommandHandlerResult.output(output).withText(remark);
         }
     }
 
-    private static String differs(CommandCall call, String service) {
+    private static String differs(CommandInvocation call, String service) {
         return "key for " + entityToChange(call) + " exists but cap " + service + " does not match";
     }
 
@@ -290,7 +292,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
      * Returns whether the sender may run this {@code auth} command only through an {@code allow command} grant that
      * accepts any {@code client.*} entity. Returns false for a sender with full caps for {@code ceph auth}.
      */
-    private static boolean isGrantedForAnyClient(CommandCall call) {
+    private static boolean isGrantedForAnyClient(CommandInvocation call) {
         Map<String, String> arguments = call.texts();
         arguments.put("entity", "client.");
         MonCaps caps = call.sender().caps();
@@ -298,7 +300,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     }
 
     private GetOrCreateResult existingOrNew(
-            CommandCall call, EntityName name, List<String> words, UnaryOperator<String> mismatch) {
+            CommandInvocation call, EntityName name, List<String> words, UnaryOperator<String> mismatch) {
         SortedMap<String, String> caps = checked(words, true);
         refuseIf(config.givesSecretsTo(name) && isGrantedForAnyClient(call), Errno.EACCES, "access denied");
         EntityAuth known = auth.find(name);
@@ -315,7 +317,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         return new GetOrCreateResult(known, false, typeRemark(call, known.key()));
     }
 
-    private Outcome getOrCreate(CommandCall call) {
+    private CommandHandlerResult getOrCreate(CommandInvocation call) {
         EntityName name = entityToChange(call); // Ceph checks the name before the capabilities.
         GetOrCreateResult found = existingOrNew(call, name, capsWords(call), service -> differs(call, service));
         // The plain format is a keyring with the key alone, without capabilities.
@@ -330,7 +332,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
      *
      * @param words pairs of a service name and its caps
      */
-    public Outcome grant(CommandCall call, List<String> words) {
+    public CommandHandlerResult grant(CommandInvocation call, List<String> words) {
         EntityName name = entityToChange(call);
         EntityAuth known = auth.find(name);
         if (known == null) {
@@ -341,34 +343,34 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         SortedMap<String, String> caps = new TreeMap<>(known.caps());
         caps.putAll(checked(words, true));
         if (caps.equals(known.caps())) {
-            return Outcome.committed("no update for caps of " + name);
+            return CommandHandlerResult.committed("no update for caps of " + name);
         }
         EntityAuth changed = new EntityAuth(known.key(), caps);
         auth.put(name, changed);
-        return Outcome.committed("updated caps for " + name, printed(call, name, changed));
+        return CommandHandlerResult.committed("updated caps for " + name, printed(call, name, changed));
     }
 
-    private Outcome getOrCreateKey(CommandCall call) {
+    private CommandHandlerResult getOrCreateKey(CommandInvocation call) {
         GetOrCreateResult found =
                 existingOrNew(call, entityToChange(call), capsWords(call), service -> differs(call, service));
         boolean plain = call.format().equals("plain");
         return found.answer(plain ? Bytes.of(found.entity.key().toBase64() + "\n") : key(call, found.entity));
     }
 
-    private Outcome caps(CommandCall call) {
+    private CommandHandlerResult caps(CommandInvocation call) {
         List<String> words = capsWords(call);
         EntityName name = entityToChange(call);
         EntityAuth known = orMissing(auth.find(name), "couldn't find entry " + name);
         auth.put(name, new EntityAuth(known.key(), checked(words, false)));
-        return Outcome.committed("updated caps for " + name);
+        return CommandHandlerResult.committed("updated caps for " + name);
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         EntityName name = entityToChange(call);
         if (auth.find(name) == null) {
-            return Outcome.text("entity " + name + " does not exist");
+            return CommandHandlerResult.text("entity " + name + " does not exist");
         }
         auth.remove(name);
-        return Outcome.committed("updated");
+        return CommandHandlerResult.committed("updated");
     }
 }

@@ -7,9 +7,9 @@ import static io.spirula.common.control.CommandPreconditions.refuseIf;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyType;
 import io.spirula.common.auth.KeyTypePolicy;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;
@@ -37,7 +37,7 @@ public record KeyTypeCommands(
      * Handles {@code auth rotate}, which replaces an entity's secret. Unlike in Ceph, the new key has the old key's
      * type by default, because the daemon or client may not support a newer type.
      */
-    private Outcome rotate(CommandCall call) {
+    private CommandHandlerResult rotate(CommandInvocation call) {
         EntityName name = AuthCommands.entityToChange(call);
         KeyType asked = new AuthCommands(auth, config).askedType(call);
         EntityAuth known = orMissing(auth.find(name), "entity does not exist");
@@ -49,10 +49,10 @@ public record KeyTypeCommands(
         EntityAuth rotated =
                 new EntityAuth(auth.newKey(asked == null ? known.key().type() : asked), known.caps());
         auth.put(name, rotated);
-        return Outcome.committed("", AuthCommands.printed(call, name, rotated));
+        return CommandHandlerResult.committed("", AuthCommands.printed(call, name, rotated));
     }
 
-    private Outcome setPolicy(CommandCall call) {
+    private CommandHandlerResult setPolicy(CommandInvocation call) {
         call.require("name", "value");
         MonMap map = monmap.pendingMap();
         KeyTypePolicy old = map.keyPolicy();
@@ -64,13 +64,14 @@ public record KeyTypeCommands(
             case "auth_preferred_cipher" ->
                 new KeyTypePolicy(old.epoch(), old.service(), old.allowed(), allowedCode(old, value));
             default ->
-                throw new CommandException(Errno.EINVAL, "unknown name " + CommandCall.shown(call.string("name")));
+                throw new CommandException(
+                        Errno.EINVAL, "unknown name " + CommandInvocation.shown(call.string("name")));
         };
         if (next.equals(old)) {
-            return Outcome.text("already set");
+            return CommandHandlerResult.text("already set");
         }
         monmap.change(map.withKeyPolicy(next));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
     private static int allowedCode(KeyTypePolicy policy, String name) {

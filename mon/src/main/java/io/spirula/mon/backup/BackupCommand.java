@@ -1,13 +1,13 @@
 package io.spirula.mon.backup;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthService;
-import io.spirula.mon.osdmap.OsdmapHistory;
+import io.spirula.mon.osdmap.OsdmapHistoryRebuilder;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PersistentPaxosState;
 import io.spirula.mon.quorum.StoreSync;
@@ -31,13 +31,13 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
      */
     private static final int EPOCHS_MAX = 500;
 
-    public Outcome handle(CommandCall call) {
+    public CommandHandlerResult handle(CommandInvocation call) {
         MonStoreBackup backup = take();
-        return Outcome.output(backup.encode()).withText(backup.toString());
+        return CommandHandlerResult.output(backup.encode()).withText(backup.toString());
     }
 
     private MonStoreBackup take() {
-        OsdmapHistory history = new OsdmapHistory(store);
+        OsdmapHistoryRebuilder history = new OsdmapHistoryRebuilder(store);
         int newest = osdmap.map().epoch();
         long oldest = Math.max(osdmap.firstCommitted(), newest - EPOCHS_MAX);
         ArrayDeque<Bytes> increments = new ArrayDeque<>();
@@ -75,7 +75,7 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
 
         @Override
         public boolean visit(String prefix, String key, Bytes value) {
-            if (prefix.equals(PersistentPaxosState.PREFIX) || OsdmapHistory.isRebuilt(prefix)) {
+            if (prefix.equals(PersistentPaxosState.PREFIX) || OsdmapHistoryRebuilder.isRebuilt(prefix)) {
                 resumeAt = prefix + "\1";
                 return false;
             }

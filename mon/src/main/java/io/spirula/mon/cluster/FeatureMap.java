@@ -4,8 +4,8 @@ import io.spirula.common.command.Json;
 import io.spirula.common.maps.ReleaseFeatures;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.quorum.QuorumStatus;
-import io.spirula.mon.session.ConnectedFeatures;
 import io.spirula.mon.session.MonSessionMap;
+import io.spirula.mon.session.SessionFeatureCounts;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -15,7 +15,7 @@ public final class FeatureMap {
     private FeatureMap() {}
 
     public static Json of(MonSessionMap sessions, Supplier<QuorumStatus> quorum) {
-        ConnectedFeatures connected = sessions.features();
+        SessionFeatureCounts connected = sessions.features();
         int monitors = Math.max(1, quorum.get().quorum().size());
         Json all = Json.object().put("mon", List.of(feature(0x3f01cfbdfffdffffL, monitors)));
         for (EntityType type : List.of(EntityType.OSD, EntityType.MDS, EntityType.CLIENT)) {

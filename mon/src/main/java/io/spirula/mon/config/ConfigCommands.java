@@ -4,18 +4,18 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orInvalid;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 
-import io.spirula.common.admin.OptionDescription;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.admin.OptionHelpFormatter;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.OptionType;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.ConfigAccessPolicy;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.mon.MonMap;
@@ -43,50 +43,51 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         commands.on("config generate-minimal-conf", this::minimalConf);
     }
 
-    private static ConfigTarget target(CommandCall call) {
+    private static ConfigSectionAndMask target(CommandInvocation call) {
         String who = call.string("who");
-        return orInvalid(ConfigTarget.parse(who), "unrecognized config target '" + who + "'");
+        return orInvalid(ConfigSectionAndMask.parse(who), "unrecognized config target '" + who + "'");
     }
 
-    private static String option(CommandCall call, String argument) {
+    private static String option(CommandInvocation call, String argument) {
         return call.string(argument).replace(' ', '_');
     }
 
-    private Outcome set(CommandCall call) {
+    private CommandHandlerResult set(CommandInvocation call) {
         String name = option(call, "name");
         String value = call.string("value");
         String refusal = OptionSupportCheck.refusal(name, value);
         if (!call.flag("force")) {
             if (refusal != null) {
-                return Outcome.refused(Errno.EOPNOTSUPP, refusal + " (--force stores it for upstream daemons)");
+                return CommandHandlerResult.refused(
+                        Errno.EOPNOTSUPP, refusal + " (--force stores it for upstream daemons)");
             }
             Option option = orInvalid(OptionTable.find(name), "unrecognized config option '" + name + "'");
             try {
                 value = option.normalized(value);
             } catch (InvalidOptionValue e) {
-                return Outcome.refused(e.errno(), "error parsing value: " + e.text());
+                return CommandHandlerResult.refused(e.errno(), "error parsing value: " + e.text());
             }
             invalidIf(option.isNoMonUpdate(), name + " is special and cannot be stored by the mon");
         }
-        ConfigTarget target = target(call);
+        ConfigSectionAndMask target = target(call);
         config.put(ConfigService.key(target, name), value);
 
         // Upstream Ceph silently accepts a target that matches no daemon, and scripts rely on that.
-        ConfigTarget meant = target.corrected();
+        ConfigSectionAndMask meant = target.corrected();
         String remark = refusal == null ? OptionSupportCheck.remark(name) : refusal;
         if (ConfigAccessPolicy.isSecret(name) && List.of("global", "client").contains(target.section())) {
             remark += (remark.isEmpty() ? "" : "; ") + "every client receives the secrets of this section";
         }
-        return Outcome.committed(
+        return CommandHandlerResult.committed(
                 meant.equals(target) ? remark : target + " matches no daemon; did you mean " + meant + "?");
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         config.remove(ConfigService.key(target(call), option(call, "name")));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private static EntityName entity(CommandCall call) {
+    private static EntityName entity(CommandInvocation call) {
         String who = call.string("who");
         try {
             return EntityName.parse(who.contains(".") ? who : who + ".");
@@ -95,17 +96,17 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         }
     }
 
-    private Outcome get(CommandCall call) {
+    private CommandHandlerResult get(CommandInvocation call) {
         EntityName name = entity(call);
         NavigableMap<String, ConfigService.OptionEntry> set = config.effective(name, "");
         set.replaceAll((option, entry) -> entry.shownTo(call));
         if (call.has("key")) {
-            return Outcome.output(value(name, option(call, "key"), set) + "\n");
+            return CommandHandlerResult.output(value(name, option(call, "key"), set) + "\n");
         }
         if (call.format().equals("plain")) {
             TextTable table = table();
             set.forEach((option, e) -> table.row(row("", e)));
-            return Outcome.output(table.toString());
+            return CommandHandlerResult.output(table.toString());
         }
         Json all = Json.object();
         set.forEach((option, e) -> all.put(
@@ -150,7 +151,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         return option != null && option.canUpdateAtRuntime();
     }
 
-    private static Json mask(Json json, ConfigTarget target) {
+    private static Json mask(Json json, ConfigSectionAndMask target) {
         if (!target.locationType().isEmpty()) {
             json.put("location_type", target.locationType()).put("location_value", target.locationValue());
         }
@@ -164,7 +165,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
      * Returns all entries in the order of {@code config dump}: section global, then each type with its entities. Within
      * a section they are ordered by option.
      */
-    private List<ConfigService.OptionEntry> inOrder(CommandCall call) {
+    private List<ConfigService.OptionEntry> inOrder(CommandInvocation call) {
         List<String> types = List.of("global", "mon", "mgr", "osd", "mds", "client");
         ToIntFunction<ConfigService.OptionEntry> type =
                 e -> types.indexOf(e.target().section().split("\\.", 2)[0]);
@@ -177,7 +178,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
                 .toList();
     }
 
-    private Outcome dump(CommandCall call) {
+    private CommandHandlerResult dump(CommandInvocation call) {
         if (!call.format().equals("plain")) {
             return Json.answer(call, Json.list(inOrder(call), ConfigCommands::dumped));
         }
@@ -186,7 +187,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
             String section = e.target().section();
             table.row(row(section.equals("global") ? "" : section.contains(".") ? "    " : "  ", e));
         }
-        return Outcome.output(table.toString());
+        return CommandHandlerResult.output(table.toString());
     }
 
     private static Json dumped(ConfigService.OptionEntry e) {
@@ -202,25 +203,26 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
                 e.target());
     }
 
-    private Outcome help(CommandCall call) {
+    private CommandHandlerResult help(CommandInvocation call) {
         Option option = orMissing(OptionTable.find(option(call, "key")), "");
-        return CommandOutputs.of(call, () -> OptionDescription.text(option), () -> OptionDescription.json(option));
+        return CommandOutputFormats.of(
+                call, () -> OptionHelpFormatter.text(option), () -> OptionHelpFormatter.json(option));
     }
 
-    private Outcome list(CommandCall call) {
+    private CommandHandlerResult list(CommandInvocation call) {
         List<String> names = OptionTable.all().stream()
                 .filter(o -> o.type() != OptionType.LEVELS)
                 .map(Option::name)
                 .toList();
-        return CommandOutputs.lines(call, names);
+        return CommandOutputFormats.lines(call, names);
     }
 
-    private Outcome minimalConf(CommandCall call) {
+    private CommandHandlerResult minimalConf(CommandInvocation call) {
         MonMap map = monMap.get();
         List<String> hosts = map.monitors().values().stream()
-                .map(m -> "[" + CommandOutputs.joined(m.addrs().list()) + "]")
+                .map(m -> "[" + CommandOutputFormats.joined(m.addrs().list()) + "]")
                 .toList();
-        return Outcome.output("# minimal ceph.conf for " + map.fsid() + "\n[global]\n\tfsid = " + map.fsid()
-                + "\n\tmon_host = " + String.join(" ", hosts) + "\n");
+        return CommandHandlerResult.output("# minimal ceph.conf for " + map.fsid() + "\n[global]\n\tfsid = "
+                + map.fsid() + "\n\tmon_host = " + String.join(" ", hosts) + "\n");
     }
 }

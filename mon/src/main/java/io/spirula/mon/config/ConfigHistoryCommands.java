@@ -2,9 +2,9 @@ package io.spirula.mon.config;
 
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.InvalidOptionValue;
@@ -38,7 +38,7 @@ public record ConfigHistoryCommands(ConfigService config) {
         commands.on("config assimilate-conf", this::assimilate);
     }
 
-    private Outcome log(CommandCall call) {
+    private CommandHandlerResult log(CommandInvocation call) {
         List<ConfigService.Revision> shown = new ArrayList<>();
         long count = call.integer("num", SHOWN);
         for (long v = config.version(); v > 0 && shown.size() < count; v--) {
@@ -60,7 +60,7 @@ public record ConfigHistoryCommands(ConfigService config) {
                 line(out, "+ ", c.key(), c.after());
             }
         }
-        return Outcome.output(out.toString());
+        return CommandHandlerResult.output(out.toString());
     }
 
     private static void line(StringBuilder out, String sign, String key, @Nullable String value) {
@@ -86,7 +86,7 @@ public record ConfigHistoryCommands(ConfigService config) {
                 }));
     }
 
-    private Outcome reset(CommandCall call) {
+    private CommandHandlerResult reset(CommandInvocation call) {
         long to = call.integer("num", -1);
         invalidIf(to < 0 || to > config.version(), NO_VERSION);
         Map<String, Optional<String>> undone = new TreeMap<>();
@@ -97,25 +97,25 @@ public record ConfigHistoryCommands(ConfigService config) {
             }
         }
         if (undone.isEmpty()) {
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         }
         config.describe("reset to " + to);
         undone.forEach((key, value) -> value.ifPresentOrElse(v -> config.put(key, v), () -> config.remove(key)));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome assimilate(CommandCall call) {
+    private CommandHandlerResult assimilate(CommandInvocation call) {
         CephConf file;
         try {
             file = CephConf.parse(call.input().utf8(), "input");
         } catch (ConfigException e) {
-            return Outcome.refused(Errno.EINVAL, "can't parse the configuration: " + e.getMessage());
+            return CommandHandlerResult.refused(Errno.EINVAL, "can't parse the configuration: " + e.getMessage());
         }
         StringBuilder left = new StringBuilder();
         Set<String> remarks = new TreeSet<>();
         boolean changed = false;
         for (String section : file.sectionNames().stream().sorted().toList()) {
-            ConfigTarget target = ConfigTarget.parse(section);
+            ConfigSectionAndMask target = ConfigSectionAndMask.parse(section);
             boolean named = false;
             for (Map.Entry<String, String> e : new TreeMap<>(file.section(section)).entrySet()) {
                 String refusal = OptionSupportCheck.refusal(e.getKey(), e.getValue());
@@ -139,8 +139,8 @@ public record ConfigHistoryCommands(ConfigService config) {
         remarks.remove("");
         String text = String.join("\n", remarks);
         return changed
-                ? Outcome.committed(text, io.spirula.common.encoding.Bytes.of(left.toString()))
-                : Outcome.output(left.toString()).withText(text);
+                ? CommandHandlerResult.committed(text, io.spirula.common.encoding.Bytes.of(left.toString()))
+                : CommandHandlerResult.output(left.toString()).withText(text);
     }
 
     /**

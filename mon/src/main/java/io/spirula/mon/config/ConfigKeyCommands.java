@@ -4,9 +4,9 @@ import static io.spirula.common.config.MonConf.MON_CONFIG_KEY_MAX_ENTRY_SIZE;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.encoding.Bytes;
@@ -29,17 +29,17 @@ public record ConfigKeyCommands(ConfigKeyService keys, Config config) {
         commands.json("config-key dump", this::dump);
     }
 
-    private static String accessibleKey(CommandCall call) {
+    private static String accessibleKey(CommandInvocation call) {
         String key = call.string("key");
         refuseIf(!ConfigKeyService.isAccessible(key, call.sender().caps()), Errno.EACCES, "access denied");
         return key;
     }
 
-    private Outcome get(CommandCall call) {
-        return Outcome.output(orMissing(keys.value(accessibleKey(call)), ""));
+    private CommandHandlerResult get(CommandInvocation call) {
+        return CommandHandlerResult.output(orMissing(keys.value(accessibleKey(call)), ""));
     }
 
-    private Outcome set(CommandCall call) {
+    private CommandHandlerResult set(CommandInvocation call) {
         String key = accessibleKey(call);
         Bytes value = call.has("val") ? Bytes.of(call.string("val")) : call.input();
         long limit = config.get(MON_CONFIG_KEY_MAX_ENTRY_SIZE);
@@ -49,28 +49,28 @@ public record ConfigKeyCommands(ConfigKeyService keys, Config config) {
                 "error: entry size limited to " + limit
                         + " bytes. Use 'mon config key max entry size' to manually adjust");
         keys.put(key, value);
-        return Outcome.committed("set " + key);
+        return CommandHandlerResult.committed("set " + key);
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         keys.remove(accessibleKey(call));
-        return Outcome.committed("key deleted");
+        return CommandHandlerResult.committed("key deleted");
     }
 
-    private Outcome exists(CommandCall call) {
+    private CommandHandlerResult exists(CommandInvocation call) {
         String key = call.string("key");
         return keys.value(key) == null
-                ? Outcome.refused(Errno.ENOENT, "key '" + key + "' doesn't exist")
-                : Outcome.text("key '" + key + "' exists");
+                ? CommandHandlerResult.refused(Errno.ENOENT, "key '" + key + "' doesn't exist")
+                : CommandHandlerResult.text("key '" + key + "' exists");
     }
 
-    private Object list(CommandCall call) {
+    private Object list(CommandInvocation call) {
         List<Object> names = new ArrayList<>();
         keys.scan("", (key, value) -> names.add(key));
         return names;
     }
 
-    private Object dump(CommandCall call) {
+    private Object dump(CommandInvocation call) {
         Json all = Json.object();
         keys.scan(call.string("key", ""), (key, value) -> {
             if (ConfigKeyService.isAccessible(key, call.sender().caps())) {

@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.mon.KvData;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.session.MonSession;
 import io.spirula.mon.session.MonSessionMap;
@@ -30,7 +30,8 @@ public final class ConfigKeyService extends PaxosService {
      * The config-key prefixes that only administrators may access. The monitors and the manager trust the values under
      * them, so a client that could write them would gain those daemons' privileges.
      */
-    private static final List<String> RESERVED = List.of("config/", "config-history/", MonitorState.STORE_PREFIX);
+    private static final List<String> RESERVED =
+            List.of("config/", "config-history/", MonitorStateSnapshot.STORE_PREFIX);
 
     private static final String SUBSCRIPTION = "kv:";
 
@@ -105,10 +106,10 @@ public final class ConfigKeyService extends PaxosService {
             Map<String, Optional<Bytes>> updates = new TreeMap<>();
             boolean isIncremental = ofManagerVersion > 0
                     && ofManagerVersion < version()
-                    && collect(ofManagerVersion + 1, MonitorState.STORE_PREFIX, updates);
+                    && collect(ofManagerVersion + 1, MonitorStateSnapshot.STORE_PREFIX, updates);
             if (!isIncremental) {
                 TreeMap<String, Bytes> all = new TreeMap<>();
-                scan(MonitorState.STORE_PREFIX, all::put);
+                scan(MonitorStateSnapshot.STORE_PREFIX, all::put);
                 ofManager = Collections.unmodifiableNavigableMap(all);
             } else if (!updates.isEmpty()) {
                 TreeMap<String, Bytes> all = new TreeMap<>(ofManager);

@@ -1,6 +1,6 @@
 package io.spirula.mon.config;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.control.ConfigAccessPolicy;
@@ -10,7 +10,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mon.ConfigMessage;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.crush.AbstractCrushMap;
@@ -45,8 +45,8 @@ public final class ConfigService extends PaxosService {
     private static final long HISTORY_KEPT = 10_000;
 
     /** One entry of the central configuration: an option, its value, and the section and mask to which it applies. */
-    record OptionEntry(ConfigTarget target, String option, String value) {
-        OptionEntry shownTo(CommandCall call) {
+    record OptionEntry(ConfigSectionAndMask target, String option, String value) {
+        OptionEntry shownTo(CommandInvocation call) {
             return new OptionEntry(target, option, ConfigAccessPolicy.shown(option, call, value));
         }
     }
@@ -54,7 +54,7 @@ public final class ConfigService extends PaxosService {
     /** A change of one option. A value is null if the option was not set before or is not set any more. */
     record OptionChange(
             String key, @Nullable String before, @Nullable String after) {
-        OptionChange shownTo(CommandCall call) {
+        OptionChange shownTo(CommandInvocation call) {
             OptionEntry entry = entry(key, "");
             String option = entry == null ? key : entry.option;
             return new OptionChange(
@@ -66,7 +66,7 @@ public final class ConfigService extends PaxosService {
 
     /** One version of the configuration: its time, an optional description, and the changes. */
     record Revision(long version, Instant stamp, String description, List<OptionChange> changes) {
-        Revision shownTo(CommandCall call) {
+        Revision shownTo(CommandInvocation call) {
             return new Revision(
                     version,
                     stamp,
@@ -122,9 +122,9 @@ public final class ConfigService extends PaxosService {
      * Returns all committed entries of the central configuration as section, option and value. Masks such as
      * {@code host:a} are left out.
      */
-    public List<MonitorState.CentralOption> options() {
+    public List<MonitorStateSnapshot.CentralConfigValue> options() {
         return entries.values().stream()
-                .map(e -> new MonitorState.CentralOption(e.target.section(), e.option, e.value))
+                .map(e -> new MonitorStateSnapshot.CentralConfigValue(e.target.section(), e.option, e.value))
                 .toList();
     }
 
@@ -149,7 +149,7 @@ public final class ConfigService extends PaxosService {
         }
     }
 
-    public static String key(ConfigTarget target, String option) {
+    public static String key(ConfigSectionAndMask target, String option) {
         return target + "/" + option;
     }
 
@@ -177,7 +177,7 @@ public final class ConfigService extends PaxosService {
     private static @Nullable OptionEntry entry(String key, String value) {
         int module = key.indexOf("/mgr/");
         int slash = module >= 0 ? module : key.lastIndexOf('/');
-        ConfigTarget target = ConfigTarget.parse(slash < 0 ? "global" : key.substring(0, slash));
+        ConfigSectionAndMask target = ConfigSectionAndMask.parse(slash < 0 ? "global" : key.substring(0, slash));
         return target == null ? null : new OptionEntry(target, key.substring(slash + 1), value);
     }
 

@@ -3,11 +3,11 @@ package io.spirula.mon.crush;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditor;
@@ -29,12 +29,12 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
         commands.on("osd crush unlink", c -> remove(c, true));
     }
 
-    private Outcome add(CommandCall call) {
+    private CommandHandlerResult add(CommandInvocation call) {
         String name = call.string("name");
         CrushMap map = crush.pending();
         Map<String, String> location = PendingCrushEditor.location(call);
         if (map.itemId(name) != null) {
-            return Outcome.text("bucket '" + name + "' already exists");
+            return CommandHandlerResult.text("bucket '" + name + "' already exists");
         }
         int type = map.typeId(call.string("type"));
         invalidIf(type < 0, "type '" + call.string("type") + "' does not exist");
@@ -46,8 +46,8 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
                 editor.moveBucket(id, location);
             }
         });
-        return Outcome.committed("added bucket " + name + " type " + call.string("type")
-                + (location.isEmpty() ? " to crush map" : " to location " + CommandOutputs.braced(location)));
+        return CommandHandlerResult.committed("added bucket " + name + " type " + call.string("type")
+                + (location.isEmpty() ? " to crush map" : " to location " + CommandOutputFormats.braced(location)));
     }
 
     private static void named(CrushEditor editor, int id, String name) {
@@ -58,15 +58,17 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
         }
     }
 
-    private Outcome rename(CommandCall call) {
+    private CommandHandlerResult rename(CommandInvocation call) {
         String from = call.string("srcname");
         String to = call.string("dstname");
         try {
             crush.apply(editor -> editor.renameBucket(from, to), PendingCrushEditor::explained);
         } catch (CommandException r) {
-            return r.errno() == Errno.EALREADY ? Outcome.text(r.text()) : Outcome.refused(r.errno(), r.text());
+            return r.errno() == Errno.EALREADY
+                    ? CommandHandlerResult.text(r.text())
+                    : CommandHandlerResult.refused(r.errno(), r.text());
         }
-        return Outcome.committed("renamed bucket " + from + " into " + to);
+        return CommandHandlerResult.committed("renamed bucket " + from + " into " + to);
     }
 
     /** An operation that places a CRUSH item at a location, either by moving it or by adding a second link to it. */
@@ -74,7 +76,7 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
         void place(CrushEditor editor, int id, Map<String, String> location);
     }
 
-    private Outcome move(CommandCall call) {
+    private CommandHandlerResult move(CommandInvocation call) {
         return place(call, "moved ", (editor, id, location) -> {
             if (id >= 0) {
                 editor.createOrMoveItem(id, 0, call.string("name"), location, true);
@@ -84,22 +86,22 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
         });
     }
 
-    private Outcome place(CommandCall call, String done, MoveOrLink placing) {
+    private CommandHandlerResult place(CommandInvocation call, String done, MoveOrLink placing) {
         String name = call.string("name");
         CrushMap map = crush.pending();
         call.strings("args"); // Refuses a wrong type of argument first; its contents are checked later.
         int id = orMissing(map.itemId(name), "item " + name + " does not exist");
         Map<String, String> location = PendingCrushEditor.location(call);
-        String what = "item id " + id + " name '" + name + "' to location " + CommandOutputs.braced(location)
+        String what = "item id " + id + " name '" + name + "' to location " + CommandOutputFormats.braced(location)
                 + " in crush map";
         if (new CrushEditor(map).isAt(id, location)) {
-            return Outcome.text("no need to move " + what);
+            return CommandHandlerResult.text("no need to move " + what);
         }
         crush.apply(editor -> placing.place(editor, id, location));
-        return Outcome.committed(done + what);
+        return CommandHandlerResult.committed(done + what);
     }
 
-    private Outcome swap(CommandCall call) {
+    private CommandHandlerResult swap(CommandInvocation call) {
         String source = call.string("source");
         String dest = call.string("dest");
         boolean sure = call.flag("yes_i_really_mean_it");
@@ -107,7 +109,7 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
         int from = orMissing(map.itemId(source), "source item " + source + " does not exist");
         int to = orMissing(map.itemId(dest), "dest item " + dest + " does not exist");
         if (map.parent(from) != null && !sure) {
-            return Outcome.refused(
+            return CommandHandlerResult.refused(
                     Errno.EPERM,
                     "source item " + source
                             + " is not an orphan bucket; pass --yes-i-really-mean-it to proceed anyway");
@@ -115,15 +117,15 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
         crush.apply(
                 editor -> editor.swapBuckets(from, to),
                 e -> "failed to swap bucket contents: " + e.errno().text());
-        return Outcome.committed("swapped bucket of " + source + " to " + dest);
+        return CommandHandlerResult.committed("swapped bucket of " + source + " to " + dest);
     }
 
-    private Outcome remove(CommandCall call, boolean unlinkOnly) {
+    private CommandHandlerResult remove(CommandInvocation call, boolean unlinkOnly) {
         String name = call.string("name");
         CrushMap map = crush.pending();
         Integer id = map.itemId(name);
         if (id == null) {
-            return Outcome.text("device '" + name + "' does not appear in the crush map");
+            return CommandHandlerResult.text("device '" + name + "' does not appear in the crush map");
         }
         try {
             crush.tryChange(editor -> {
@@ -139,10 +141,10 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
             });
         } catch (CrushEditException e) {
             if (e.errno() == CrushEditException.Errno.ENOENT) {
-                return Outcome.text("item " + id + " does not appear in that position");
+                return CommandHandlerResult.text("item " + id + " does not appear in that position");
             }
             throw PendingCrushEditor.refusal(e);
         }
-        return Outcome.committed("removed item id " + id + " name '" + name + "' from crush map");
+        return CommandHandlerResult.committed("removed item id " + id + " name '" + name + "' from crush map");
     }
 }

@@ -3,13 +3,13 @@ package io.spirula.mon.crush;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
@@ -31,23 +31,23 @@ public record CrushClassCommands(OsdmapService osdmap, PendingCrushEditor crush)
         commands.on("osd crush rm-device-class", this::unset);
     }
 
-    private Outcome create(CommandCall call) {
+    private CommandHandlerResult create(CommandInvocation call) {
         String name = call.string("class");
         int known = crush.pending().classId(name);
         if (known >= 0) {
-            return Outcome.text("class '" + name + "' already exists");
+            return CommandHandlerResult.text("class '" + name + "' already exists");
         }
         int id = crush.change(e -> e.createClass(name));
-        return Outcome.committed("created class " + name + " with id " + id + " to crush map");
+        return CommandHandlerResult.committed("created class " + name + " with id " + id + " to crush map");
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         call.require("class");
         String name = call.string("class");
         CrushMap map = crush.pending();
         int id = map.classId(name);
         if (id < 0) {
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         }
         List<String> rules = new io.spirula.crush.CrushEditor(map).rulesUsingClass(id);
         refuseIf(
@@ -55,41 +55,41 @@ public record CrushClassCommands(OsdmapService osdmap, PendingCrushEditor crush)
                 Errno.EBUSY,
                 "class '" + name + "' still referenced by crush_rule(s): '" + String.join("','", rules) + "'");
         crush.apply(e -> e.removeClass(name));
-        return Outcome.committed("removed class " + name + " with id " + id + " from crush map");
+        return CommandHandlerResult.committed("removed class " + name + " with id " + id + " from crush map");
     }
 
-    private Outcome rename(CommandCall call) {
+    private CommandHandlerResult rename(CommandInvocation call) {
         call.require("srcname", "dstname");
         String from = call.string("srcname");
         String to = call.string("dstname");
         CrushMap map = crush.pending();
         if (map.classId(from) < 0 && map.classId(to) >= 0) {
-            return Outcome.text("already renamed to '" + to + "'");
+            return CommandHandlerResult.text("already renamed to '" + to + "'");
         }
         crush.apply(
                 editor -> editor.renameClass(from, to),
                 e -> "fail to rename '" + from + "' to '" + to + "' : "
                         + e.errno().text());
-        return Outcome.committed("rename class '" + from + "' to '" + to + "'");
+        return CommandHandlerResult.committed("rename class '" + from + "' to '" + to + "'");
     }
 
-    private Outcome listDevices(CommandCall call) {
+    private CommandHandlerResult listDevices(CommandInvocation call) {
         String name = call.string("class");
         CrushMap map = crush.committed();
         List<Integer> osds = map.classId(name) < 0 ? List.of() : List.copyOf(map.devicesOfClass(name));
-        return CommandOutputs.lines(call, osds);
+        return CommandOutputFormats.lines(call, osds);
     }
 
-    private Outcome get(CommandCall call) {
+    private CommandHandlerResult get(CommandInvocation call) {
         OsdMap osds = osdmap.map();
         CrushMap map = crush.committed();
         List<String> ids = call.strings("ids");
         StringBuilder out = new StringBuilder();
         List<Object> list = new ArrayList<>();
         for (String id : ids) {
-            invalidIf(!OsdIds.isOne(id), "unable to parse osd id:'" + id + "'");
+            invalidIf(!OsdIdParser.isOne(id), "unable to parse osd id:'" + id + "'");
         }
-        for (int osd : OsdIds.all(ids, osds)) {
+        for (int osd : OsdIdParser.all(ids, osds)) {
             String name = map.itemClass(osd);
             if (osds.exists(osd)) {
                 out.append(ids.size() > 1 ? "osd." + osd + " " : "").append(name == null ? "" : name);
@@ -97,27 +97,27 @@ public record CrushClassCommands(OsdmapService osdmap, PendingCrushEditor crush)
             }
             list.add(Json.object().put("osd", osd).put("device_class", name == null ? "" : name));
         }
-        return CommandOutputs.of(call, out::toString, () -> list);
+        return CommandOutputFormats.of(call, out::toString, () -> list);
     }
 
     /**
      * Returns the existing OSDs among those that a command names. Appends messages about the others to {@code text}.
      */
-    private List<Integer> existing(CommandCall call, StringBuilder text) {
+    private List<Integer> existing(CommandInvocation call, StringBuilder text) {
         OsdMap map = osdmap.pendingMap();
         List<String> readable = new ArrayList<>();
         for (String id : call.strings("ids")) {
-            if (OsdIds.isAll(id) || OsdIds.isOne(id)) {
+            if (OsdIdParser.isAll(id) || OsdIdParser.isOne(id)) {
                 readable.add(id);
             } else {
                 text.append("Expected option value to be integer, got '").append(id);
                 text.append("', unable to parse osd id:\"").append(id).append("\". ");
             }
         }
-        return OsdIds.existing(map, OsdIds.all(readable, map), text);
+        return OsdIdParser.existing(map, OsdIdParser.all(readable, map), text);
     }
 
-    private Outcome set(CommandCall call) {
+    private CommandHandlerResult set(CommandInvocation call) {
         call.require("class");
         String name = call.string("class");
         StringBuilder text = new StringBuilder();
@@ -144,14 +144,16 @@ public record CrushClassCommands(OsdmapService osdmap, PendingCrushEditor crush)
             return done;
         });
         text.append("set osd(s) " + String.join(",", changed) + " to class '" + name + "'");
-        return Outcome.committed(text.toString());
+        return CommandHandlerResult.committed(text.toString());
     }
 
-    private Outcome unset(CommandCall call) {
+    private CommandHandlerResult unset(CommandInvocation call) {
         invalidIf(call.strings("ids").isEmpty(), "must specify at least one osd");
         StringBuilder text = new StringBuilder();
         List<Integer> wanted = existing(call, text);
-        invalidIf(call.strings("ids").stream().noneMatch(id -> OsdIds.isAll(id) || OsdIds.isOne(id)), text.toString());
+        invalidIf(
+                call.strings("ids").stream().noneMatch(id -> OsdIdParser.isAll(id) || OsdIdParser.isOne(id)),
+                text.toString());
         List<String> changed = crush.change(editor -> {
             List<String> done = new ArrayList<>();
             for (int osd : wanted) {
@@ -164,6 +166,6 @@ public record CrushClassCommands(OsdmapService osdmap, PendingCrushEditor crush)
             return done;
         });
         text.append("done removing class of osd(s): ").append(String.join(",", changed));
-        return Outcome.committed(text.toString());
+        return CommandHandlerResult.committed(text.toString());
     }
 }

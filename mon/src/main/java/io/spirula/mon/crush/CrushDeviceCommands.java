@@ -4,14 +4,14 @@ import static io.spirula.common.config.OsdConf.OSD_CRUSH_UPDATE_WEIGHT_SET;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditor;
 import io.spirula.mon.osdmap.OsdmapService;
@@ -33,8 +33,8 @@ public record CrushDeviceCommands(OsdmapService osdmap, PendingCrushEditor crush
         return config.get(OSD_CRUSH_UPDATE_WEIGHT_SET);
     }
 
-    private int device(CommandCall call, String create) {
-        int osd = OsdIds.of(call);
+    private int device(CommandInvocation call, String create) {
+        int osd = OsdIdParser.of(call);
         refuseIf(
                 !osdmap.pendingMap().exists(osd),
                 Errno.ENOENT,
@@ -42,7 +42,7 @@ public record CrushDeviceCommands(OsdmapService osdmap, PendingCrushEditor crush
         return osd;
     }
 
-    private Outcome set(CommandCall call) {
+    private CommandHandlerResult set(CommandInvocation call) {
         call.require("id");
         int osd = device(call, "Create");
         double weight = call.real("weight", 0);
@@ -53,14 +53,16 @@ public record CrushDeviceCommands(OsdmapService osdmap, PendingCrushEditor crush
         }
         boolean changed = crush.changeIf(e -> e.updateItem(osd, (float) weight, "osd." + osd, location));
         String what = "set" + placed(osd, weight, location);
-        return changed ? Outcome.committed(what + " to crush map") : Outcome.text(what + ": no change");
+        return changed
+                ? CommandHandlerResult.committed(what + " to crush map")
+                : CommandHandlerResult.text(what + ": no change");
     }
 
     /**
      * Handles {@code osd crush add}. A device that is already at another location is then at both. The commands
      * {@code set} and {@code create-or-move} move it instead.
      */
-    private Outcome add(CommandCall call) {
+    private CommandHandlerResult add(CommandInvocation call) {
         call.require("id");
         int osd = device(call, "Create");
         double weight = call.real("weight", 0);
@@ -69,44 +71,45 @@ public record CrushDeviceCommands(OsdmapService osdmap, PendingCrushEditor crush
             return set(call);
         }
         crush.apply(e -> e.insertItem(osd, (float) weight, "osd." + osd, location, updateWeightSets()));
-        return Outcome.committed("add" + placed(osd, weight, location) + " to crush map");
+        return CommandHandlerResult.committed("add" + placed(osd, weight, location) + " to crush map");
     }
 
     private static String placed(int osd, double weight, Map<String, String> location) {
         return " item id " + osd + " name 'osd." + osd + "' weight " + Json.number(weight, 6) + " at location "
-                + CommandOutputs.braced(location);
+                + CommandOutputFormats.braced(location);
     }
 
-    private Outcome createOrMove(CommandCall call) {
+    private CommandHandlerResult createOrMove(CommandInvocation call) {
         int osd = device(call, " create");
         double weight = call.real("weight", 0);
         Map<String, String> location = PendingCrushEditor.location(call);
         boolean changed = crush.changeIf(
                 e -> e.createOrMoveItem(osd, (float) weight, "osd." + osd, location, updateWeightSets()));
         String what = " item name 'osd." + osd + "' weight " + Json.number(weight, 6) + " at location "
-                + CommandOutputs.braced(location) + " to crush map";
+                + CommandOutputFormats.braced(location) + " to crush map";
         return changed
-                ? Outcome.committed("create-or-move updating" + what)
-                : Outcome.text("create-or-move updated" + what);
+                ? CommandHandlerResult.committed("create-or-move updating" + what)
+                : CommandHandlerResult.text("create-or-move updated" + what);
     }
 
-    private Outcome reweightAll(CommandCall call) {
+    private CommandHandlerResult reweightAll(CommandInvocation call) {
         crush.apply(CrushEditor::reweight);
-        return Outcome.committed("reweighted crush hierarchy");
+        return CommandHandlerResult.committed("reweighted crush hierarchy");
     }
 
-    private Outcome reweight(CommandCall call, boolean subtree) {
+    private CommandHandlerResult reweight(CommandInvocation call, boolean subtree) {
         String name = call.string("name");
         int id = orMissing(crush.pending().itemId(name), "device '" + name + "' does not appear in the crush map");
         if (subtree != (id < 0)) {
             String kind = subtree ? "subtree" : "leaf";
-            return Outcome.refused(Errno.EINVAL, "device '" + name + "' is not a " + kind + " in the crush map");
+            return CommandHandlerResult.refused(
+                    Errno.EINVAL, "device '" + name + "' is not a " + kind + " in the crush map");
         }
         double weight = call.real("weight", 0);
         crush.change(e -> subtree
                 ? e.adjustSubtreeWeight(id, (float) weight, updateWeightSets())
                 : e.adjustItemWeight(id, (float) weight, updateWeightSets()));
-        return Outcome.committed("reweighted " + (subtree ? "subtree" : "item") + " id " + id + " name '" + name
-                + "' to " + Json.number(weight, 6) + " in crush map");
+        return CommandHandlerResult.committed("reweighted " + (subtree ? "subtree" : "item") + " id " + id + " name '"
+                + name + "' to " + Json.number(weight, 6) + " in crush map");
     }
 }

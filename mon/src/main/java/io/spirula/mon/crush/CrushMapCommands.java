@@ -2,8 +2,8 @@ package io.spirula.mon.crush;
 
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
@@ -13,17 +13,17 @@ import io.spirula.mon.osdmap.OsdmapService;
 /** The commands that replace the whole CRUSH map. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record CrushMapCommands(OsdmapService osdmap, PendingCrushEditor crush) {
 
-    public Outcome handle(CommandCall call) {
+    public CommandHandlerResult handle(CommandInvocation call) {
         OsdMap pending = osdmap.pendingMap();
         CrushMap map;
         try {
             map = CrushMap.decode(call.input().toArray());
         } catch (MalformedCrushMap e) {
-            return Outcome.refused(Errno.EINVAL, "Failed to parse crushmap: " + e.getMessage());
+            return CommandHandlerResult.refused(Errno.EINVAL, "Failed to parse crushmap: " + e.getMessage());
         }
         long prior = call.integer("prior_version", -1);
         if (prior >= 0 && prior == osdmap.map().crushVersion() - 1L && sameAsCommitted(map)) {
-            return Outcome.text(Integer.toString(osdmap.map().crushVersion()));
+            return CommandHandlerResult.text(Integer.toString(osdmap.map().crushVersion()));
         }
         refuseIf(
                 prior >= 0 && prior != osdmap.map().crushVersion(),
@@ -31,7 +31,7 @@ public record CrushMapCommands(OsdmapService osdmap, PendingCrushEditor crush) {
                 "prior_version " + prior + " != crush version " + osdmap.map().crushVersion());
         PoolCrushRuleValidator.requireForAll(map, pending);
         crush.put(map);
-        return Outcome.committed(Integer.toString(osdmap.map().crushVersion() + 1));
+        return CommandHandlerResult.committed(Integer.toString(osdmap.map().crushVersion() + 1));
     }
 
     private boolean sameAsCommitted(CrushMap map) {

@@ -2,13 +2,13 @@ package io.spirula.mon.crush;
 
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.maps.CrushDumpSink;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.CrushTreeTable;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushDump;
@@ -26,26 +26,27 @@ public record CrushQueryCommands(PendingCrushEditor crush) {
         commands.on("osd crush weight-set ls", this::weightSets);
         commands.json(
                 "osd crush weight-set dump",
-                c -> ClusterMapJson.written(f -> new CrushDump(crush.committed(), new CrushDumpSink(f)).chooseArgs()));
+                c -> ClusterMapJson.written(
+                        f -> new CrushDump(crush.committed(), new CrushDumpFormatterAdapter(f)).chooseArgs()));
     }
 
-    private Outcome tree(CommandCall call) {
+    private CommandHandlerResult tree(CommandInvocation call) {
         CrushMap map = crush.committed();
         boolean shadow = call.string("shadow").equals("--show-shadow");
-        return CommandOutputs.of(
+        return CommandOutputFormats.of(
                 call,
                 () -> CrushTreeTable.of(map, shadow, crush::weightSetName),
                 () -> ClusterMapJson.dumped(
-                        f -> CrushTree.dump(map, shadow, crush::weightSetName, new CrushDumpSink(f))));
+                        f -> CrushTree.dump(map, shadow, crush::weightSetName, new CrushDumpFormatterAdapter(f))));
     }
 
-    private Outcome list(CommandCall call) {
+    private CommandHandlerResult list(CommandInvocation call) {
         CrushMap map = crush.committed();
         call.require("node");
         String name = call.string("node");
         int id = orMissing(map.itemId(name), "node '" + name + "' does not exist");
         Bucket bucket = map.bucket(id);
-        return CommandOutputs.lines(
+        return CommandOutputFormats.lines(
                 call,
                 bucket == null
                         ? List.of(name)
@@ -54,8 +55,8 @@ public record CrushQueryCommands(PendingCrushEditor crush) {
                                 .toList());
     }
 
-    private Outcome weightSets(CommandCall call) {
-        return CommandOutputs.lines(
+    private CommandHandlerResult weightSets(CommandInvocation call) {
+        return CommandOutputFormats.lines(
                 call, Json.list(crush.committed().chooseArgs().keySet(), crush::weightSetName));
     }
 }

@@ -3,14 +3,14 @@ package io.spirula.mon.crush;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.maps.CrushDumpSink;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
@@ -27,7 +27,7 @@ public record CrushRuleCommands(OsdmapService osdmap, PendingCrushEditor crush, 
     public void register(CommandCatalog commands) {
         commands.on(
                 "osd crush rule ls",
-                c -> CommandOutputs.lines(c, crush.committed().ruleNames().values()));
+                c -> CommandOutputFormats.lines(c, crush.committed().ruleNames().values()));
         commands.on("osd crush rule ls-by-class", this::listByClass);
         commands.on("osd crush rule dump", this::dump);
         commands.on("osd crush rule create-simple", c -> create(c, c.string("mode", "firstn"), ""));
@@ -37,76 +37,76 @@ public record CrushRuleCommands(OsdmapService osdmap, PendingCrushEditor crush, 
         commands.on("osd crush rule rename", this::rename);
     }
 
-    private Outcome listByClass(CommandCall call) {
+    private CommandHandlerResult listByClass(CommandInvocation call) {
         String name = call.string("class");
         invalidIf(name.isEmpty(), "no class specified");
         CrushMap map = crush.committed();
         int id = map.classId(name);
         refuseIf(id < 0, Errno.ENOENT, "failed to get rules by class '" + name + "'");
-        return CommandOutputs.lines(call, new CrushEditor(map).rulesUsingClass(id));
+        return CommandOutputFormats.lines(call, new CrushEditor(map).rulesUsingClass(id));
     }
 
-    private Outcome dump(CommandCall call) {
+    private CommandHandlerResult dump(CommandInvocation call) {
         CrushMap map = crush.committed();
         if (!call.has("name")) {
             return Json.answer(call, Json.list(map.ruleNames().keySet(), number -> rule(map, number)));
         }
         int number = map.ruleId(call.string("name"));
         return number < 0
-                ? Outcome.refused(Errno.ENOENT, "unknown crush rule '" + call.string("name") + "'")
+                ? CommandHandlerResult.refused(Errno.ENOENT, "unknown crush rule '" + call.string("name") + "'")
                 : Json.answer(call, rule(map, number));
     }
 
     private static Object rule(CrushMap map, int number) {
-        return ClusterMapJson.written(f -> new CrushDump(map, new CrushDumpSink(f)).rule(number));
+        return ClusterMapJson.written(f -> new CrushDump(map, new CrushDumpFormatterAdapter(f)).rule(number));
     }
 
-    private Outcome create(CommandCall call, String mode, String deviceClass) {
+    private CommandHandlerResult create(CommandInvocation call, String mode, String deviceClass) {
         String name = call.string("name");
         if (crush.pending().ruleId(name) >= 0) {
-            return Outcome.text("rule " + name + " already exists");
+            return CommandHandlerResult.text("rule " + name + " already exists");
         }
         crush.change(
                 e -> e.addSimpleRule(
                         name, call.string("root"), call.string("type"), deviceClass, mode, Rule.REPLICATED),
                 PendingCrushEditor::explained);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome createErasure(CommandCall call) {
+    private CommandHandlerResult createErasure(CommandInvocation call) {
         String name = call.string("name");
         String profileName = call.string("profile", ErasureCodeProfile.DEFAULT);
         OsdMap map = osdmap.pendingMap();
         NavigableMap<String, String> profile = ErasureCodeProfile.named(profileName, map, config);
         if (crush.pending().ruleId(name) >= 0) {
-            return Outcome.text("rule " + name + " already exists");
+            return CommandHandlerResult.text("rule " + name + " already exists");
         }
         int number = crush.change(e -> ErasureCodeProfile.of(profile).addRule(e, name), PendingCrushEditor::explained);
-        return Outcome.committed("created rule " + name + " at " + number);
+        return CommandHandlerResult.committed("created rule " + name + " at " + number);
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         String name = call.string("name");
         int number = crush.pending().ruleId(name);
         if (number < 0) {
-            return Outcome.text("rule " + name + " does not exist");
+            return CommandHandlerResult.text("rule " + name + " does not exist");
         }
         if (osdmap.pendingMap().pools().values().stream().anyMatch(p -> p.crushRule() == number)) {
-            return Outcome.refused(Errno.EBUSY, "crush ruleset " + name + " " + number + " is in use");
+            return CommandHandlerResult.refused(Errno.EBUSY, "crush ruleset " + name + " " + number + " is in use");
         }
         crush.apply(e -> e.removeRule(number));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome rename(CommandCall call) {
+    private CommandHandlerResult rename(CommandInvocation call) {
         String from = call.string("srcname");
         String to = call.string("dstname");
         invalidIf(from.isEmpty() || to.isEmpty(), "must specify both source rule name and destination rule name");
         CrushMap map = crush.pending();
         if (map.ruleId(from) < 0 && map.ruleId(to) >= 0) {
-            return Outcome.text("already renamed to '" + to + "'");
+            return CommandHandlerResult.text("already renamed to '" + to + "'");
         }
         crush.apply(e -> e.renameRule(from, to), PendingCrushEditor::explained);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

@@ -2,13 +2,13 @@ package io.spirula.mon.crush;
 
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushEditor;
@@ -24,30 +24,33 @@ public record CrushTunableCommands(PendingCrushEditor crush) {
         commands.json("osd crush show-tunables", c -> ClusterMapJson.crushMap(crush.committed(), CrushDump::tunables));
     }
 
-    private Outcome convert(CommandCall call) {
+    private CommandHandlerResult convert(CommandInvocation call) {
         crush.apply(CrushEditor::convertStrawBuckets);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome choose(CommandCall call) {
+    private CommandHandlerResult choose(CommandInvocation call) {
         String name = call.string("profile");
         Tunables.Profile profile = Tunables.Profile.ofLabel(name)
                 .orElseThrow(() -> new CommandException(Errno.EINVAL, "unrecognized profile '" + name + "'"));
         crush.apply(e -> e.setTunables(profile));
-        return Outcome.committed("adjusted tunables profile to " + name);
+        return CommandHandlerResult.committed("adjusted tunables profile to " + name);
     }
 
-    private Outcome set(CommandCall call) {
+    private CommandHandlerResult set(CommandInvocation call) {
         long value = call.integer("value", -1);
         invalidIf(value != 0 && value != 1, "value must be 0 or 1; got " + value);
         crush.apply(e -> e.setTunables(e.tunables().with(Tunables.Name.STRAW_CALC_VERSION, (int) value)));
-        return Outcome.committed("adjusted tunable straw_calc_version to " + value);
+        return CommandHandlerResult.committed("adjusted tunable straw_calc_version to " + value);
     }
 
-    private Outcome get(CommandCall call) {
+    private CommandHandlerResult get(CommandInvocation call) {
         String tunable = call.string("tunable");
-        invalidIf(!tunable.equals("straw_calc_version"), "unrecognized tunable '" + CommandCall.shown(tunable) + "'");
+        invalidIf(
+                !tunable.equals("straw_calc_version"),
+                "unrecognized tunable '" + CommandInvocation.shown(tunable) + "'");
         int version = crush.committed().tunables().strawCalcVersion();
-        return CommandOutputs.of(call, () -> version + "\n", () -> Json.object().put("straw_calc_version", version));
+        return CommandOutputFormats.of(
+                call, () -> version + "\n", () -> Json.object().put("straw_calc_version", version));
     }
 }

@@ -4,9 +4,9 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
@@ -34,14 +34,14 @@ public record CrushWeightSetCommands(OsdmapService osdmap, PendingCrushEditor cr
         commands.on("osd crush weight-set reweight-compat", c -> reweight(c, () -> ChooseArgs.DEFAULT));
     }
 
-    private long pool(CommandCall call) {
+    private long pool(CommandInvocation call) {
         String name = call.string("pool");
         long id = osdmap.pendingMap().poolId(name);
         refuseIf(id < 0, Errno.ENOENT, "pool '" + name + "' not found");
         return id;
     }
 
-    private Outcome createForPool(CommandCall call) {
+    private CommandHandlerResult createForPool(CommandInvocation call) {
         requireStraw2();
         OsdMap map = osdmap.pendingMap();
         refuseIf(
@@ -61,24 +61,24 @@ public record CrushWeightSetCommands(OsdmapService osdmap, PendingCrushEditor cr
         }
     }
 
-    private Outcome create(long pool, int positions) {
+    private CommandHandlerResult create(long pool, int positions) {
         requireStraw2();
         boolean created = crush.changeIf(e -> e.createChooseArgs(pool, positions));
         if (created) {
-            return Outcome.committed("");
+            return CommandHandlerResult.committed("");
         }
-        return Outcome.text(
+        return CommandHandlerResult.text(
                 pool == ChooseArgs.DEFAULT
                         ? "compat weight-set already created"
                         : "weight-set for pool '" + crush.weightSetName(pool) + "' already created");
     }
 
-    private Outcome remove(long pool) {
+    private CommandHandlerResult remove(long pool) {
         crush.apply(e -> e.removeChooseArgs(pool));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome reweight(CommandCall call, LongSupplier wanted) {
+    private CommandHandlerResult reweight(CommandInvocation call, LongSupplier wanted) {
         String name = call.string("item");
         List<String> words = call.strings("weight");
         invalidIf(call.has("weight") && (words.isEmpty() || words.contains("")), "bad or missing field 'weight'");
@@ -100,6 +100,6 @@ public record CrushWeightSetCommands(OsdmapService osdmap, PendingCrushEditor cr
             weights[i] = (int) (Float.parseFloat(words.get(i)) * 0x10000);
         }
         crush.apply(e -> e.adjustChooseArgsWeight(pool, item, weights), PendingCrushEditor::explained);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

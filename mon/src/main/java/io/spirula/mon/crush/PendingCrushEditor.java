@@ -2,8 +2,8 @@ package io.spirula.mon.crush;
 
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdTree;
@@ -130,7 +130,7 @@ public record PendingCrushEditor(OsdmapService osdmap) {
     }
 
     /** Parses a location such as {@code host=a root=default} to a map of types to names. */
-    static Map<String, String> location(CommandCall call) {
+    static Map<String, String> location(CommandInvocation call) {
         Map<String, String> location = new TreeMap<>();
         for (String word : call.strings("args")) {
             int equals = word.indexOf('=');

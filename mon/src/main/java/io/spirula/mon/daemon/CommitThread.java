@@ -1,7 +1,7 @@
 package io.spirula.mon.daemon;
 
 import io.spirula.common.env.Reactor;
-import io.spirula.mon.store.Committer;
+import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import io.spirula.mon.store.StoreTransaction;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * The thread that writes to a monitor's store. Commits all queued transactions with one sync, and then runs their
  * callbacks. If a write fails, the process stops, because nothing may continue without the data.
  */
-final class CommitThread implements Committer {
+final class CommitThread implements AsyncStoreCommitter {
     private record QueuedTransaction(StoreTransaction transaction, Runnable whenDurable) {}
 
     private static final QueuedTransaction STOP = new QueuedTransaction(new StoreTransaction(), () -> {});

@@ -3,10 +3,10 @@ package io.spirula.mon.daemon;
 import static io.spirula.common.config.MgrConf.MGR_NAME;
 
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.control.ReportedDaemonConfigs;
@@ -17,11 +17,11 @@ import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.metrics.PerfCounterSample;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
-import io.spirula.common.mgrlink.ManagerLink;
 import io.spirula.common.mgrlink.ManagerReport;
-import io.spirula.common.mgrlink.MonitorChange;
-import io.spirula.common.mgrlink.MonitorLink;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MgrToMonInterface;
+import io.spirula.common.mgrlink.MonToMgrInterface;
+import io.spirula.common.mgrlink.MonitorStateChange;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.monclient.ClusterLogClient;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -61,11 +61,11 @@ final class EmbeddedManagerHost {
     private final CommandRunner commands;
     private final PerfRegistry counters;
     private final Supplier<Json> monStatus;
-    private final ManagerLink manager;
-    private final ManagerCommandGate clients;
+    private final MonToMgrInterface manager;
+    private final ManagerClientCommandHandler clients;
     private final ClusterLogClient managerLog;
     private EntityAddrs addrs = EntityAddrs.NONE;
-    private MonitorState.Role role = MonitorState.Role.STANDBY;
+    private MonitorStateSnapshot.ManagerRole role = MonitorStateSnapshot.ManagerRole.STANDBY;
     private boolean leading;
     private long term;
     private long sentVersion;
@@ -105,10 +105,11 @@ final class EmbeddedManagerHost {
         commands = changes.commands();
         this.counters = counters;
         this.monStatus = monStatus;
-        var context = new ManagerLink.Context(monitor, config, managerConfig, states.read(role, term));
+        var context = new MonToMgrInterface.StartupContext(monitor, config, managerConfig, states.read(role, term));
         manager = env.manager().create(new ReactorMonitorLink(), context);
-        clients = new ManagerCommandGate(changes.auth(), commands, manager.processCommands(), context.authSettings());
-        EntityId id = new EntityId(EntityType.MGR, MonitorLink.MANAGER_GLOBAL_ID);
+        clients = new ManagerClientCommandHandler(
+                changes.auth(), commands, manager.processCommands(), context.authSettings());
+        EntityId id = new EntityId(EntityType.MGR, MgrToMonInterface.MANAGER_GLOBAL_ID);
         managerLog = log.client(managerConfig.name(), () -> id, () -> addrs, reactor);
     }
 
@@ -118,8 +119,8 @@ final class EmbeddedManagerHost {
      */
     void describe(CommandTable table) {
         manager.commands()
-                .forEach(spec ->
-                        table.add(spec, call -> Outcome.refused(Errno.EINVAL, "this is the manager's command")));
+                .forEach(spec -> table.add(
+                        spec, call -> CommandHandlerResult.refused(Errno.EINVAL, "this is the manager's command")));
     }
 
     /** Starts the manager on a port of the monitor's host. */
@@ -134,14 +135,14 @@ final class EmbeddedManagerHost {
     void elected() {
         leading = true;
         reports.activate();
-        become(MonitorState.Role.PAUSED);
+        become(MonitorStateSnapshot.ManagerRole.PAUSED);
     }
 
     /**
      * Allows the manager to change the cluster. Called after this leader has recovered all commits of earlier leaders.
      */
     void activate() {
-        become(MonitorState.Role.ACTIVE);
+        become(MonitorStateSnapshot.ManagerRole.ACTIVE);
     }
 
     /** Pauses the manager after this monitor has left the quorum, because another manager may take over its work. */
@@ -149,7 +150,7 @@ final class EmbeddedManagerHost {
         if (leading) {
             leading = false;
             term++;
-            become(MonitorState.Role.PAUSED);
+            become(MonitorStateSnapshot.ManagerRole.PAUSED);
         }
     }
 
@@ -158,10 +159,10 @@ final class EmbeddedManagerHost {
         pause();
         reports.deactivate();
         monitorConfigs.clear();
-        become(MonitorState.Role.STANDBY);
+        become(MonitorStateSnapshot.ManagerRole.STANDBY);
     }
 
-    private void become(MonitorState.Role next) {
+    private void become(MonitorStateSnapshot.ManagerRole next) {
         role = next;
         sendState();
     }
@@ -185,7 +186,7 @@ final class EmbeddedManagerHost {
                 && !(map.available() && map.activeAddrs().equals(addrs))) {
             String name = config.ifSet(MGR_NAME).orElse(monmap.map().size() > 1 ? monitor : "x");
             log.info("Activating manager daemon " + name);
-            mgrmap.activate(name, MonitorLink.MANAGER_GLOBAL_ID, addrs, Elector.FEATURES);
+            mgrmap.activate(name, MgrToMonInterface.MANAGER_GLOBAL_ID, addrs, Elector.FEATURES);
             proposals.whenCommitted(() -> log.info("Manager daemon " + name + " is now available"));
         }
     }
@@ -200,11 +201,11 @@ final class EmbeddedManagerHost {
     }
 
     /** Passes a command to the manager. {@code reply} is called on the monitor's reactor. */
-    void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+    void run(CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply) {
         // Commands run only after the recovery, and those that have waited for it come before the call of activate.
-        become(leading ? MonitorState.Role.ACTIVE : role);
+        become(leading ? MonitorStateSnapshot.ManagerRole.ACTIVE : role);
         long startedInTerm = term;
-        Consumer<Outcome> answer = outcome -> {
+        Consumer<CommandHandlerResult> answer = outcome -> {
             // A command that an election has interrupted runs again, and its sender must get that answer.
             if (term == startedInTerm || outcome.result() != -Errno.EAGAIN) {
                 reply.accept(outcome);
@@ -238,7 +239,7 @@ final class EmbeddedManagerHost {
      * The link through which the manager calls the monitor. Each call is handed from the manager's thread to the
      * monitor's reactor.
      */
-    private final class ReactorMonitorLink implements MonitorLink {
+    private final class ReactorMonitorLink implements MgrToMonInterface {
         @Override
         public void listening(EntityAddrs bound) {
             post(() -> {
@@ -254,7 +255,7 @@ final class EmbeddedManagerHost {
         }
 
         @Override
-        public void submit(long decidedInTerm, List<MonitorChange> wanted, Consumer<Outcome> reply) {
+        public void submit(long decidedInTerm, List<MonitorStateChange> wanted, Consumer<CommandHandlerResult> reply) {
             post(() -> {
                 if (decidedInTerm == term) {
                     changes.submit(wanted, reply);
@@ -265,17 +266,17 @@ final class EmbeddedManagerHost {
         }
 
         @Override
-        public void clientCommand(CommandSender client, Message command, Consumer<Outcome> reply) {
+        public void clientCommand(CommandSender client, Message command, Consumer<CommandHandlerResult> reply) {
             post(() -> clients.submit(client, command, reply));
         }
 
         @Override
-        public void run(CommandCall call, CommandAuthorizer permit, Consumer<Outcome> reply) {
+        public void run(CommandInvocation call, CommandAuthorizer permit, Consumer<CommandHandlerResult> reply) {
             post(() -> commands.run(call, permit, reply));
         }
 
         @Override
-        public void denied(CommandCall.Caller sender, String request) {
+        public void denied(CommandInvocation.Caller sender, String request) {
             post(() -> commands.denied(sender, request));
         }
 

@@ -8,7 +8,7 @@ import static io.spirula.common.config.MonConf.MON_ADDR;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.LiteralNameService;
+import io.spirula.common.config.IpLiteralOnlyNameService;
 import io.spirula.common.config.MonHostParser;
 import io.spirula.common.config.Setting;
 import io.spirula.common.maps.mon.MonInfo;
@@ -82,7 +82,7 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
             return EntityAddrs.NONE;
         }
         try {
-            for (EntityAddrs addrs : MonHostParser.all(text, new LiteralNameService())) {
+            for (EntityAddrs addrs : MonHostParser.all(text, new IpLiteralOnlyNameService())) {
                 EntityAddrs msgr2 = MonHostParser.onlyMsgr2(MonHostParser.withUsualPort(addrs));
                 if (!msgr2.isEmpty()) {
                     return msgr2;
@@ -105,7 +105,7 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
             if (!configured.isEmpty() && !isAmong(mapped, configured)) {
                 warn(name, mapped, "this monitor's address is " + configured + " in the configuration");
             } else if (!hosts.isBlank()
-                    && MonHostParser.all(hosts, new LiteralNameService()).stream()
+                    && MonHostParser.all(hosts, new IpLiteralOnlyNameService()).stream()
                             .map(MonHostParser::withUsualPort)
                             .noneMatch(host -> isAmong(mapped, host))) {
                 warn(name, mapped, "mon_host = '" + hosts + "' does not name that address");

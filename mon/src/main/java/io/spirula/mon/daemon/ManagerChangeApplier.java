@@ -5,11 +5,11 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyType;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.mgrlink.ModuleClient;
-import io.spirula.common.mgrlink.MonitorChange;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MgrModuleIdentity;
+import io.spirula.common.mgrlink.MonitorStateChange;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.CommandRunner;
 import io.spirula.mon.auth.AuthService;
@@ -35,16 +35,18 @@ record ManagerChangeApplier(
         ConfigKeyService configKeys,
         PaxosProposalQueue proposals,
         CommandRunner commands) {
-    static final Outcome NOT_READY = Outcome.refused(Errno.EAGAIN, "the manager is not ready, try again");
+    static final CommandHandlerResult NOT_READY =
+            CommandHandlerResult.refused(Errno.EAGAIN, "the manager is not ready, try again");
 
     /**
      * Applies the manager's changes and replies after the commit, with the first error or else the result of the last
      * change.
      */
-    void submit(List<MonitorChange> changes, Consumer<Outcome> reply) {
+    void submit(List<MonitorStateChange> changes, Consumer<CommandHandlerResult> reply) {
         boolean queued = proposals.whenWriteable(() -> {
-            List<Outcome> outcomes = changes.stream().map(this::attempt).toList();
-            Outcome outcome =
+            List<CommandHandlerResult> outcomes =
+                    changes.stream().map(this::attempt).toList();
+            CommandHandlerResult outcome =
                     outcomes.stream().filter(o -> o.result() < 0).findFirst().orElse(outcomes.getLast());
             proposals.proposeNow();
             proposals.whenCommitted(() -> reply.accept(outcome));
@@ -54,27 +56,27 @@ record ManagerChangeApplier(
         }
     }
 
-    private Outcome attempt(MonitorChange change) {
+    private CommandHandlerResult attempt(MonitorStateChange change) {
         try {
             return make(change);
         } catch (CommandException r) {
-            return Outcome.refused(r.errno(), r.text());
+            return CommandHandlerResult.refused(r.errno(), r.text());
         } catch (IllegalArgumentException | ArithmeticException e) {
-            return Outcome.refused(Errno.EINVAL, "invalid argument: " + e.getMessage());
+            return CommandHandlerResult.refused(Errno.EINVAL, "invalid argument: " + e.getMessage());
         }
     }
 
-    private Outcome make(MonitorChange change) {
+    private CommandHandlerResult make(MonitorStateChange change) {
         return switch (change) {
-            case MonitorChange.RunCommand c -> commands.runForManager(c.call());
-            case MonitorChange.StoreValue c -> store(c.key(), c.value());
-            case MonitorChange.PublishService c -> {
+            case MonitorStateChange.RunCommand c -> commands.runForManager(c.call());
+            case MonitorStateChange.SetConfigKey c -> store(c.key(), c.value());
+            case MonitorStateChange.SetModuleServiceUrl c -> {
                 mgrmap.serve(c.module(), c.url());
-                yield Outcome.committed("");
+                yield CommandHandlerResult.committed("");
             }
-            case MonitorChange.CreateKey c -> createKey(c.client());
-            case MonitorChange.SubvolumeAccess c -> subvolumeKeys().run(c.call(), c.location());
-            case MonitorChange.RenameVolumePools c ->
+            case MonitorStateChange.CreateModuleCephxKey c -> createKey(c.client());
+            case MonitorStateChange.RunSubvolumeAuthCommand c -> subvolumeKeys().run(c.call(), c.location());
+            case MonitorStateChange.RenameVolumePools c ->
                 new VolumePoolRenamer(osdmap, mdsmap, subvolumeKeys()).rename(c.call());
         };
     }
@@ -83,21 +85,21 @@ record ManagerChangeApplier(
         return new SubvolumeAuthCommands(auth, configKeys, options);
     }
 
-    private Outcome store(String key, @Nullable Bytes value) {
-        invalidIf(!key.startsWith(MonitorState.STORE_PREFIX), "the key is not the manager's");
+    private CommandHandlerResult store(String key, @Nullable Bytes value) {
+        invalidIf(!key.startsWith(MonitorStateSnapshot.STORE_PREFIX), "the key is not the manager's");
         if (value == null) {
             configKeys.remove(key);
         } else {
             configKeys.put(key, value);
         }
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome createKey(ModuleClient client) {
+    private CommandHandlerResult createKey(MgrModuleIdentity client) {
         if (client.needsNewKey(auth.find(client.entity()))) {
             // The secret is new, because the creator of the old key may not have these capabilities.
             auth.put(client.entity(), new EntityAuth(auth.newKey(KeyType.AES256K), client.caps()));
         }
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

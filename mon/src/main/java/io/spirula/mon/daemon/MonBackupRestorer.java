@@ -2,7 +2,7 @@ package io.spirula.mon.daemon;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
@@ -84,7 +84,7 @@ public final class MonBackupRestorer {
             throw new StoreFailure(
                     "this host's clock shows " + now + ", and the cluster was alive at " + latest + ": set the clock");
         }
-        List<Integer> osds = OsdIds.existing(map, osd -> !map.osd(osd).has(OsdState.DESTROYED));
+        List<Integer> osds = OsdIdParser.existing(map, osd -> !map.osd(osd).has(OsdState.DESTROYED));
         List<Integer> absent =
                 osds.stream().filter(osd -> isAbsent(store, map.osd(osd))).toList();
         List<Integer> missing =
@@ -107,8 +107,9 @@ public final class MonBackupRestorer {
         MonMap monMap = MonMap.of(backup.fsid(), epoch, now, List.of(monitor))
                 .withElections(monitors().strategy(), Collections.emptyNavigableSet())
                 .withKeyPolicy(monitors().keyPolicy());
-        List<Integer> keyless =
-                alive.stream().filter(osd -> all.find(OsdIds.name(osd)) == null).toList();
+        List<Integer> keyless = alive.stream()
+                .filter(osd -> all.find(OsdIdParser.name(osd)) == null)
+                .toList();
         return new Result(store.finish(contents, monMap, now), all, keyless);
     }
 
@@ -154,7 +155,8 @@ public final class MonBackupRestorer {
                 .forEach((name, auth) ->
                         all.merge(name, auth, (before, now) -> new EntityAuth(now.key(), before.caps())));
         all.putAll(given.entries());
-        Set<EntityName> present = Set.copyOf(osds.stream().map(OsdIds::name).toList());
+        Set<EntityName> present =
+                Set.copyOf(osds.stream().map(OsdIdParser::name).toList());
         all.keySet().removeIf(name -> name.type() == EntityType.OSD && !present.contains(name));
         return new Keyring(all);
     }

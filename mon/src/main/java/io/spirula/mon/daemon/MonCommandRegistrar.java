@@ -2,7 +2,7 @@ package io.spirula.mon.daemon;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.ReadBalance;
+import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.env.Clock;
 import io.spirula.mon.PaxosServices;
 import io.spirula.mon.auth.AuthCommands;
@@ -39,7 +39,7 @@ import io.spirula.mon.osd.OsdGroupFlagCommands;
 import io.spirula.mon.osd.OsdLifecycleCommands;
 import io.spirula.mon.osd.OsdLimitCommands;
 import io.spirula.mon.osd.OsdQueryCommands;
-import io.spirula.mon.osd.OsdSecrets;
+import io.spirula.mon.osd.OsdSecretStore;
 import io.spirula.mon.osd.OsdStateCommands;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosDriver;
@@ -63,7 +63,7 @@ import java.util.function.Supplier;
 
 /** Registers the handlers of the monitors' commands from all packages. */
 record MonCommandRegistrar(
-        LocalMonitor self,
+        LocalMonitorView self,
         PaxosServices services,
         HealthService health,
         ManagerReportCache reports,
@@ -73,17 +73,17 @@ record MonCommandRegistrar(
         Clock clock) {
 
     /** This monitor's identity, and its view of the quorum and of the other monitors' clocks. */
-    record LocalMonitor(
+    record LocalMonitorView(
             String name,
             Map<String, String> metadata,
             Supplier<QuorumStatus> quorum,
-            Supplier<TimeCheck.Status> clocks) {}
+            Supplier<TimeCheck.SkewsAndLatencies> clocks) {}
 
     void register(CommandCatalog commands) {
         monitors(commands);
         new AuthCommands(services.auth(), services.options()).register(commands);
         new KeyTypeCommands(services.auth(), services.options(), services.monmap(), self.quorum()).register(commands);
-        ReadBalance readBalance = new ReadBalance();
+        ReadBalanceScore readBalance = new ReadBalanceScore();
         osds(commands, readBalance);
         crush(commands);
         pools(commands, readBalance);
@@ -138,11 +138,11 @@ record MonCommandRegistrar(
     }
 
     private OsdLifecycleCommands life() {
-        OsdSecrets secrets = new OsdSecrets(services.auth(), services.configKeys());
+        OsdSecretStore secrets = new OsdSecretStore(services.auth(), services.configKeys());
         return new OsdLifecycleCommands(services.osdmap(), secrets, new PendingCrushEditor(services.osdmap()), config);
     }
 
-    private void osds(CommandCatalog commands, ReadBalance readBalance) {
+    private void osds(CommandCatalog commands, ReadBalanceScore readBalance) {
         OsdmapService osdmap = services.osdmap();
         new OsdQueryCommands(osdmap, health, reports, readBalance).register(commands);
         new OsdFlagCommands(osdmap).register(commands);
@@ -167,7 +167,7 @@ record MonCommandRegistrar(
         new CrushTunableCommands(crush).register(commands);
     }
 
-    private void pools(CommandCatalog commands, ReadBalance readBalance) {
+    private void pools(CommandCatalog commands, ReadBalanceScore readBalance) {
         OsdmapService osdmap = services.osdmap();
         new PoolCommands(osdmap, services.mdsmap(), config, readBalance).register(commands);
         commands.on(

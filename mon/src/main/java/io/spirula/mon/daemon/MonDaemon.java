@@ -13,16 +13,16 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.MonAuthClient;
 import io.spirula.common.auth.MonAuthServer;
 import io.spirula.common.auth.TicketLifetimes;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.ConfigReport;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
+import io.spirula.common.config.MgrConfigReportEncoder;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.FairRequestQueue;
 import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.control.SingleTaskTimer;
@@ -36,8 +36,8 @@ import io.spirula.common.message.mon.LogAck;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.quorum.MonGlobalId;
-import io.spirula.common.mgrlink.ManagerLink;
 import io.spirula.common.mgrlink.ManagerReport;
+import io.spirula.common.mgrlink.MonToMgrInterface;
 import io.spirula.common.msgr.LocalAddresses;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
@@ -89,8 +89,9 @@ import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.session.MonOpTracker;
 import io.spirula.mon.session.MonSessionMap;
-import io.spirula.mon.store.Committer;
+import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
+import io.spirula.mon.store.StoreFailure;
 import io.spirula.mon.store.StoreTransaction;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -124,11 +125,11 @@ public final class MonDaemon {
             Reactor reactor,
             RandomGenerator random,
             KeyValueStore store,
-            Committer committer,
+            AsyncStoreCommitter committer,
             MessengerFactory messengers,
             Config config,
             Map<String, String> metadata,
-            ManagerLink.Factory manager) {
+            MonToMgrInterface.Factory manager) {
         public Clock clock() {
             return reactor.clock();
         }
@@ -161,8 +162,8 @@ public final class MonDaemon {
     private final TimeCheck timeCheck;
     private final CommandTable adminTable;
     private final Messenger messenger;
-    private final ConfigReport configReport;
-    private final MapLogger mapLogger;
+    private final MgrConfigReportEncoder configReport;
+    private final ClusterMapLogger mapLogger;
     private final MonAdminSocketCommands.ElectionCounters elections;
 
     private Consumer<String> whenOut = why -> stop();
@@ -203,7 +204,7 @@ public final class MonDaemon {
                 store,
                 clock,
                 env.random(),
-                LiveSettings.of(config, TicketLifetimes::of),
+                ConfigDerivedValue.of(config, TicketLifetimes::of),
                 () -> monmap.map().keyPolicy(),
                 initialKeyring);
         mgrmap = new MgrmapService(store, clock, sessions);
@@ -257,7 +258,7 @@ public final class MonDaemon {
         paxos.tellWithLeases(sessions::report, sessions::reported);
         paxos.listen(proposals, membership::bootstrap);
         Supplier<QuorumStatus> quorum = membership::status;
-        Supplier<TimeCheck.Status> clocks = timeCheck::status;
+        Supplier<TimeCheck.SkewsAndLatencies> clocks = timeCheck::status;
         ReportedDaemonConfigs monitorConfigs = new ReportedDaemonConfigs();
 
         CommandTable table = new CommandTable();
@@ -287,7 +288,7 @@ public final class MonDaemon {
                 (call, reply) -> commands.run(call, CommandAuthorizer.EVERYTHING, reply),
                 commands::denied);
         PaxosServices services = new PaxosServices(monmap, osdmap, mdsmap, mgrmap, auth, options, configKeys, log);
-        var handlers = new Monitor.LeaderHandlers(osdReports, poolRequests, beacons);
+        var handlers = new Monitor.LeaderRequestHandlers(osdReports, poolRequests, beacons);
         monitor = new Monitor(
                 services,
                 health,
@@ -333,7 +334,7 @@ public final class MonDaemon {
                 admin.counters(),
                 new QuorumCommands(name, monmap, sessions, quorum, clocks)::monStatus);
         CommandCatalog catalog = new CommandCatalog(MonDaemon.class);
-        var local = new MonCommandRegistrar.LocalMonitor(name, env.metadata(), quorum, clocks);
+        var local = new MonCommandRegistrar.LocalMonitorView(name, env.metadata(), quorum, clocks);
         new MonCommandRegistrar(local, services, health, reports, sessions, paxos, config, clock).register(catalog);
         catalog.on("mon backup", new BackupCommand(store, osdmap, clock)::handle);
         new StoreScrub(store, reactor, log::log, config.get(MON_SCRUB_MAX_KEYS).intValue()).register(catalog);
@@ -345,8 +346,8 @@ public final class MonDaemon {
 
         osdmap.trimUpTo(() -> reports.digest().minLastEpochClean(), () -> config.get(MON_MIN_OSDMAP_EPOCHS));
         log.joins(() -> membership.state().isInQuorum(), this::submitLog);
-        mapLogger = new MapLogger(monmap, osdmap, mdsmap, mgrmap, log, health, proposals);
-        configReport = new ConfigReport(config);
+        mapLogger = new ClusterMapLogger(monmap, osdmap, mdsmap, mgrmap, log, health, proposals);
+        configReport = new MgrConfigReportEncoder(config);
         auth.wantsGlobalIds(this::askForGlobalIds);
         auth.serves(() -> membership.state().isInQuorum());
         health.addChecks(new QuorumHealth(name, monmap, monitorConfigs, quorum, clocks, config)::check);
@@ -459,7 +460,7 @@ public final class MonDaemon {
             auth.tick();
             List<String> names = QuorumCommands.names(monmap.map(), quorum);
             log.info("mon." + name + " is new leader, mons " + String.join(",", names) + " in quorum (ranks "
-                    + CommandOutputs.joined(quorum) + ")");
+                    + CommandOutputFormats.joined(quorum) + ")");
             mapLogger.begin();
             if (quorum.size() > 1) {
                 reports.refresh(false, nanos -> health.logOverallHealth());
@@ -548,7 +549,8 @@ public final class MonDaemon {
         }
     }
 
-    private void runInManager(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+    private void runInManager(
+            CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply) {
         manager.run(call, allowed, reply);
     }
 

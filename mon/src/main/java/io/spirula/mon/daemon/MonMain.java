@@ -3,18 +3,18 @@ package io.spirula.mon.daemon;
 import static io.spirula.common.config.MonConf.MON_DATA;
 
 import io.spirula.common.admin.AdminSocketService;
-import io.spirula.common.admin.CephRelease;
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.SystemNameService;
 import io.spirula.common.daemon.BindAddressPicker;
-import io.spirula.common.daemon.DaemonOptions;
-import io.spirula.common.daemon.DaemonProgram;
+import io.spirula.common.daemon.DaemonCommandLine;
+import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.mgrlink.ManagerLink;
+import io.spirula.common.mgrlink.MonToMgrInterface;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -54,7 +54,7 @@ public final class MonMain {
     @FunctionalInterface
     public interface ManagerProvider {
         /** Returns the factory for a manager that runs on a reactor of its own, with messengers on that reactor. */
-        ManagerLink.Factory on(Reactor reactor, RandomGenerator random, MessengerFactory messengers);
+        MonToMgrInterface.Factory on(Reactor reactor, RandomGenerator random, MessengerFactory messengers);
     }
 
     private MonMain() {}
@@ -64,10 +64,10 @@ public final class MonMain {
      *
      * @param managers creates the manager of the monitor's process
      */
-    public static int run(List<String> args, DaemonLog log, ManagerProvider managers) {
-        DaemonProgram program = new DaemonProgram("ceph-mon", Set.of(StoreFailure.class));
+    public static int run(List<String> args, DaemonLogControl log, ManagerProvider managers) {
+        DaemonMainRunner program = new DaemonMainRunner("ceph-mon", Set.of(StoreFailure.class));
         return program.run(() -> {
-            DaemonOptions options = DaemonOptions.parse(args, EntityType.MON, OWN_OPTIONS, System.getenv());
+            DaemonCommandLine options = DaemonCommandLine.parse(args, EntityType.MON, OWN_OPTIONS, System.getenv());
             String name = options.config().name().id();
             if (name.isEmpty() || options.config().name().type() != EntityType.MON) {
                 throw new ConfigException("the monitor's name is missing: use -i NAME");
@@ -101,7 +101,7 @@ public final class MonMain {
     }
 
     private static int serve(
-            DaemonProgram program, Config given, Path directory, DaemonLog log, ManagerProvider managers)
+            DaemonMainRunner program, Config given, Path directory, DaemonLogControl log, ManagerProvider managers)
             throws InterruptedException {
         String name = given.name().id();
         program.installSignalHandlers(log);
@@ -122,18 +122,18 @@ public final class MonMain {
                 metadata(),
                 managers.on(managerReactor, random, messengers(managerReactor, random, config)));
         try {
-            MonDaemon daemon = DaemonProgram.on(reactor, () -> {
+            MonDaemon daemon = DaemonMainRunner.on(reactor, () -> {
                 MonDaemon d = new MonDaemon(name, env);
                 d.whenOut(why -> program.failed(new StoreFailure(why)));
                 d.start();
                 return d;
             });
             LOG.info("mon.{} listens on {}", name, daemon.addrs());
-            AdminSocketService adminSocket = DaemonProgram.on(
+            AdminSocketService adminSocket = DaemonMainRunner.on(
                     reactor, () -> AdminSocketService.open(config, daemon.adminCommands(), reactor, log));
             program.awaitStop();
             adminSocket.close();
-            DaemonProgram.on(reactor, () -> {
+            DaemonMainRunner.on(reactor, () -> {
                 daemon.stop();
                 return daemon;
             });
@@ -166,7 +166,7 @@ public final class MonMain {
     /** Returns the properties of the monitor and its host, as {@code ceph mon metadata} shows them. */
     public static Map<String, String> metadata() {
         Map<String, String> metadata = HostMetadata.collect();
-        metadata.putAll(CephRelease.METADATA);
+        metadata.putAll(ReportedCephVersion.METADATA);
         metadata.put("compression_algorithms", "none");
         metadata.put("device_ids", "");
         metadata.put("device_paths", "");

@@ -89,7 +89,7 @@ record MonMapFile(Path file) {
      * commits that value when it next becomes the leader, which would otherwise overwrite the imported map.
      */
     private static StoreTransaction withoutPendingMap(KeyValueStore store) {
-        PersistentPaxosState.Uncommitted pending =
+        PersistentPaxosState.UncommittedValue pending =
                 PersistentPaxosState.load(store).uncommitted();
         StoreTransaction change = new StoreTransaction();
         if (pending != null) {

@@ -6,10 +6,10 @@ import static io.spirula.common.config.MonConf.MON_ELECTION_DEFAULT_STRATEGY;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.DnsNameService;
 import io.spirula.common.config.MonHostParser;
-import io.spirula.common.config.NameService;
 import io.spirula.common.daemon.BindAddressPicker;
-import io.spirula.common.daemon.DaemonOptions;
+import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.monclient.InitialMonitors;
@@ -40,12 +40,12 @@ final class MonMkfs {
     /** The exit code of upstream ceph-mon if the fsid is missing. */
     private static final int NO_FSID = 10;
 
-    private final DaemonOptions options;
+    private final DaemonCommandLine options;
     private final String name;
     private final Path directory;
-    private final NameService names;
+    private final DnsNameService names;
 
-    MonMkfs(DaemonOptions options, String name, Path directory, NameService names) {
+    MonMkfs(DaemonCommandLine options, String name, Path directory, DnsNameService names) {
         this.options = options;
         this.name = name;
         this.directory = directory;

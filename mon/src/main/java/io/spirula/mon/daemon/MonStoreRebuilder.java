@@ -11,7 +11,7 @@ import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.mdsmap.FsMapRestorer;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.osdmap.OsdmapHistory;
+import io.spirula.mon.osdmap.OsdmapHistoryRebuilder;
 import io.spirula.mon.paxos.PersistentPaxosState;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.RocksKeyValueStore;
@@ -37,7 +37,7 @@ public final class MonStoreRebuilder implements AutoCloseable {
 
     private final KeyValueStore store;
     private final Runnable release;
-    private final OsdmapHistory maps;
+    private final OsdmapHistoryRebuilder maps;
     private StoreTransaction collected = new StoreTransaction();
 
     /** Starts to rebuild a monitor's store. The caller closes it. */
@@ -48,7 +48,7 @@ public final class MonStoreRebuilder implements AutoCloseable {
     private MonStoreRebuilder(KeyValueStore store, Runnable release) {
         this.store = store;
         this.release = release;
-        maps = new OsdmapHistory(store);
+        maps = new OsdmapHistoryRebuilder(store);
     }
 
     /**
@@ -117,7 +117,7 @@ public final class MonStoreRebuilder implements AutoCloseable {
         return MkfsStoreData.keyring(store);
     }
 
-    OsdmapHistory maps() {
+    OsdmapHistoryRebuilder maps() {
         flush();
         return maps;
     }

@@ -1,9 +1,9 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.auth.AuthService;
@@ -42,7 +42,7 @@ final class MonitorStateSnapshotter {
     private final Supplier<QuorumStatus> quorum;
     private Map<Integer, Map<String, String>> osdMetadata = Map.of();
     private Map<Long, Map<String, String>> mdsMetadata = Map.of();
-    private List<MonitorState.CentralOption> centralOptions = List.of();
+    private List<MonitorStateSnapshot.CentralConfigValue> centralOptions = List.of();
     private OsdMap osdMap = OsdMap.empty(Uuid.ZERO);
     private long fsMapVersion;
     private long optionsVersion;
@@ -77,13 +77,13 @@ final class MonitorStateSnapshotter {
                 .sum();
     }
 
-    MonitorState read(MonitorState.Role role, long term) {
+    MonitorStateSnapshot read(MonitorStateSnapshot.ManagerRole role, long term) {
         if (optionsVersion != options.version()) {
             optionsVersion = options.version();
             centralOptions = options.options();
         }
         QuorumStatus status = quorum.get();
-        return new MonitorState(
+        return new MonitorStateSnapshot(
                 role,
                 term,
                 status.quorum(),
@@ -92,7 +92,7 @@ final class MonitorStateSnapshotter {
                 osdmap.map(),
                 mdsmap.map(),
                 new ManagerRoster(monmap, mgrmap, quorum).map(),
-                new MonitorState.ReportedDaemonMetadata(monitorMetadata(), osdMetadata(), mdsMetadata()),
+                new MonitorStateSnapshot.ReportedDaemonMetadata(monitorMetadata(), osdMetadata(), mdsMetadata()),
                 health.last(),
                 configKeys.managerValues(),
                 centralOptions,
@@ -110,7 +110,7 @@ final class MonitorStateSnapshotter {
         OsdMap map = osdmap.map();
         if (map.epoch() != osdMap.epoch()) {
             Map<Integer, Map<String, String>> all = new HashMap<>();
-            for (int osd : OsdIds.existing(map)) {
+            for (int osd : OsdIdParser.existing(map)) {
                 boolean isSame = osdMap.exists(osd)
                         && osdMap.osd(osd).info().upFrom()
                                 == map.osd(osd).info().upFrom()

@@ -6,7 +6,7 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_INSECURE_GLOBAL_ID_RE
 import static io.spirula.common.config.MonConf.MON_WARN_ON_OSD_DOWN_OUT_INTERVAL_ZERO;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.control.HealthWarningFactory;
 import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.mon.MonMap;
@@ -27,7 +27,7 @@ record QuorumHealth(
         MonmapService monmap,
         ReportedDaemonConfigs monitorConfigs,
         Supplier<QuorumStatus> quorum,
-        Supplier<TimeCheck.Status> clocks,
+        Supplier<TimeCheck.SkewsAndLatencies> clocks,
         Config config) {
     void check(Consumer<HealthCheck> checks) {
         down(checks);
@@ -48,7 +48,7 @@ record QuorumHealth(
                 .toList();
         if (config.get(MON_WARN_ON_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED)) {
             String summary = (who.size() == 1 ? "mon is" : "mons are") + " allowing insecure global_id reclaim";
-            HealthWarnings.ifAny(checks, "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED", summary, who);
+            HealthWarningFactory.ifAny(checks, "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED", summary, who);
         }
     }
 
@@ -71,7 +71,7 @@ record QuorumHealth(
         if (config.get(MON_OSD_DOWN_OUT_INTERVAL).toSeconds() == 0
                 && config.get(MON_WARN_ON_OSD_DOWN_OUT_INTERVAL_ZERO)) {
             String what = " has mon_osd_down_out_interval set to 0";
-            HealthWarnings.ifAny(
+            HealthWarningFactory.ifAny(
                     checks, "OSD_NO_DOWN_OUT_INTERVAL", "mon " + name + what, List.of("mon." + name + what));
         }
     }
@@ -89,13 +89,13 @@ record QuorumHealth(
         }
         if (!in.isEmpty()) {
             String summary = detail.size() + "/" + map.size() + " mons down, quorum " + String.join(",", in);
-            HealthWarnings.ifAny(checks, "MON_DOWN", summary, detail);
+            HealthWarningFactory.ifAny(checks, "MON_DOWN", summary, detail);
         }
     }
 
     private void skew(Consumer<HealthCheck> checks) {
         MonMap map = monmap.map();
-        TimeCheck.Status status = clocks.get();
+        TimeCheck.SkewsAndLatencies status = clocks.get();
         List<String> names = new ArrayList<>();
         List<String> detail = new ArrayList<>();
         status.skews().forEach((rank, skew) -> {
@@ -107,6 +107,7 @@ record QuorumHealth(
                         + TimeCheck.text(status.allowedSeconds()) + "s (latency " + TimeCheck.text(latency) + "s)");
             }
         });
-        HealthWarnings.ifAny(checks, "MON_CLOCK_SKEW", "clock skew detected on " + String.join(", ", names), detail);
+        HealthWarningFactory.ifAny(
+                checks, "MON_CLOCK_SKEW", "clock skew detected on " + String.join(", ", names), detail);
     }
 }

@@ -1,6 +1,6 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.config.NameService;
+import io.spirula.common.config.DnsNameService;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -8,7 +8,7 @@ import java.util.List;
  * A name service that returns either a host's IPv4 or its IPv6 addresses, depending on the resolver's preference. A
  * host with both, such as {@code localhost}, then counts as one monitor and not as two.
  */
-record SingleIpFamilyNameService(NameService names) implements NameService {
+record SingleIpFamilyNameService(DnsNameService names) implements DnsNameService {
     private static List<InetAddress> ofOneFamily(List<InetAddress> addresses) {
         return addresses.stream()
                 .filter(a -> a.getClass() == addresses.getFirst().getClass())
@@ -21,9 +21,9 @@ record SingleIpFamilyNameService(NameService names) implements NameService {
     }
 
     @Override
-    public List<ServiceHost> services(String name) {
+    public List<SrvRecord> services(String name) {
         return names.services(name).stream()
-                .map(s -> new ServiceHost(s.target(), ofOneFamily(s.addresses()), s.port(), s.priority(), s.weight()))
+                .map(s -> new SrvRecord(s.target(), ofOneFamily(s.addresses()), s.port(), s.priority(), s.weight()))
                 .toList();
     }
 }

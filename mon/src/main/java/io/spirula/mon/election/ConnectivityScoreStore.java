@@ -3,7 +3,7 @@ package io.spirula.mon.election;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.mon.MonMap;
-import io.spirula.mon.store.Committer;
+import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
@@ -24,7 +24,7 @@ public final class ConnectivityScoreStore {
 
     private final String name;
     private final Supplier<MonMap> map;
-    private final Committer committer;
+    private final AsyncStoreCommitter committer;
     private final Supplier<ConnectivitySettings> settings;
     private ConnectionTracker tracker;
     /**
@@ -37,7 +37,7 @@ public final class ConnectivityScoreStore {
             String name,
             Supplier<MonMap> map,
             KeyValueStore store,
-            Committer committer,
+            AsyncStoreCommitter committer,
             Supplier<ConnectivitySettings> settings) {
         this.name = name;
         this.map = map;

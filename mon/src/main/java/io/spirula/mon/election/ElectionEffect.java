@@ -15,7 +15,7 @@ public sealed interface ElectionEffect {
     record PersistEpoch(int epoch, ElectionEvent then) implements ElectionEffect {}
 
     /** Announces that an election has begun, which ends any quorum. Ceph: join_election. */
-    record Join() implements ElectionEffect {}
+    record ElectionStarted() implements ElectionEffect {}
 
     /** Proposes this monitor as the leader to all other monitors. */
     record SendPropose(int epoch) implements ElectionEffect {}
@@ -32,10 +32,10 @@ public sealed interface ElectionEffect {
     record SendVictory(int epoch, SortedSet<Integer> quorum) implements ElectionEffect {}
 
     /** Announces that this monitor leads. */
-    record Win(int epoch, SortedSet<Integer> quorum) implements ElectionEffect {}
+    record BecomeLeader(int epoch, SortedSet<Integer> quorum) implements ElectionEffect {}
 
     /** Announces that another monitor leads. */
-    record Lose(int epoch, int leader, SortedSet<Integer> quorum) implements ElectionEffect {}
+    record BecomePeon(int epoch, int leader, SortedSet<Integer> quorum) implements ElectionEffect {}
 
     /** Starts the election timer, replacing a running one. */
     record StartTimer(Duration after) implements ElectionEffect {}

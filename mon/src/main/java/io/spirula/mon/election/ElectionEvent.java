@@ -9,19 +9,19 @@ public sealed interface ElectionEvent {
     record Start() implements ElectionEvent {}
 
     /** Another monitor proposes itself as the leader. */
-    record Propose(int from, int epoch) implements ElectionEvent {}
+    record ProposalReceived(int from, int epoch) implements ElectionEvent {}
 
     /**
      * The leader has persisted the new election epoch that a monitor outside the quorum has proposed. The leader now
      * starts an election that includes this monitor.
      */
-    record OutsiderProposalPersisted(Propose outsider) implements ElectionEvent {}
+    record OutsiderProposalPersisted(ProposalReceived outsider) implements ElectionEvent {}
 
     /** Another monitor votes for this one. */
-    record Ack(int from, int epoch) implements ElectionEvent {}
+    record VoteReceived(int from, int epoch) implements ElectionEvent {}
 
     /** Another monitor declares victory. */
-    record Victory(int from, int epoch, SortedSet<Integer> quorum) implements ElectionEvent {}
+    record PeerDeclaredVictory(int from, int epoch, SortedSet<Integer> quorum) implements ElectionEvent {}
 
     /**
      * A connection to another monitor was refused. This proves that the other monitor's process has ended, so the

@@ -55,7 +55,7 @@ public final class ElectionLogic {
      * The last election proposal from outside the quorum that this monitor has ignored, or null. It is kept so that it
      * can be handled if this monitor later joins that election.
      */
-    private ElectionEvent.@Nullable Propose ignoredProposal;
+    private ElectionEvent.@Nullable ProposalReceived ignoredProposal;
 
     /**
      * @param epoch the persisted epoch, or 0 for a new monitor
@@ -80,10 +80,10 @@ public final class ElectionLogic {
         return switch (event) {
             case ElectionEvent.Start e -> start();
             case ElectionEvent.CandidacyPersisted e -> stand(us);
-            case ElectionEvent.Propose e -> proposed(e, us);
+            case ElectionEvent.ProposalReceived e -> proposed(e, us);
             case ElectionEvent.OutsiderProposalPersisted e -> invited(e, us);
-            case ElectionEvent.Ack e -> acknowledged(e, us);
-            case ElectionEvent.Victory e -> claimed(e);
+            case ElectionEvent.VoteReceived e -> acknowledged(e, us);
+            case ElectionEvent.PeerDeclaredVictory e -> claimed(e);
             case ElectionEvent.DefeatPersisted e -> defeated(e);
             case ElectionEvent.ConnectionRefused e -> refused(e.rank(), us);
             case ElectionEvent.TimedOut e -> timedOut(us);
@@ -110,10 +110,10 @@ public final class ElectionLogic {
         ballot = new VoteState.NotVoted();
         List<ElectionEffect> effects = new ArrayList<>();
         if (epoch % 2 == 1) {
-            effects.add(new ElectionEffect.Join());
+            effects.add(new ElectionEffect.ElectionStarted());
         }
         e.then().ifPresent(next -> effects.addAll(on(next, us)));
-        ElectionEvent.Propose heard = ignoredProposal;
+        ElectionEvent.ProposalReceived heard = ignoredProposal;
         if (heard != null && heard.epoch() <= epoch) {
             ignoredProposal = null;
             if (heard.epoch() == epoch) {
@@ -139,7 +139,7 @@ public final class ElectionLogic {
         return effects;
     }
 
-    private List<ElectionEffect> proposed(ElectionEvent.Propose e, Electorate us) {
+    private List<ElectionEffect> proposed(ElectionEvent.ProposalReceived e, Electorate us) {
         if (e.epoch() % 2 == 0) {
             return List.of();
         }
@@ -208,7 +208,7 @@ public final class ElectionLogic {
         return List.of(new ElectionEffect.SendAck(candidate, epoch + 1));
     }
 
-    private List<ElectionEffect> acknowledged(ElectionEvent.Ack e, Electorate us) {
+    private List<ElectionEffect> acknowledged(ElectionEvent.VoteReceived e, Electorate us) {
         if (e.epoch() > epoch) {
             return bump(e.epoch() | 1, Optional.of(new ElectionEvent.Start()));
         }
@@ -267,10 +267,10 @@ public final class ElectionLogic {
         return List.of(
                 new ElectionEffect.CancelTimer(),
                 new ElectionEffect.SendVictory(epoch, quorum),
-                new ElectionEffect.Win(epoch, quorum));
+                new ElectionEffect.BecomeLeader(epoch, quorum));
     }
 
-    private List<ElectionEffect> claimed(ElectionEvent.Victory e) {
+    private List<ElectionEffect> claimed(ElectionEvent.PeerDeclaredVictory e) {
         if (e.epoch() <= epoch || e.epoch() % 2 == 1) {
             return List.of();
         }
@@ -281,6 +281,6 @@ public final class ElectionLogic {
     }
 
     private List<ElectionEffect> defeated(ElectionEvent.DefeatPersisted e) {
-        return List.of(new ElectionEffect.CancelTimer(), new ElectionEffect.Lose(epoch, e.leader(), e.quorum()));
+        return List.of(new ElectionEffect.CancelTimer(), new ElectionEffect.BecomePeon(epoch, e.leader(), e.quorum()));
     }
 }

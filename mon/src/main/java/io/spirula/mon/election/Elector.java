@@ -8,7 +8,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.quorum.MonElection;
 import io.spirula.common.message.quorum.MonFeatures;
-import io.spirula.mon.store.Committer;
+import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.ArrayDeque;
@@ -49,7 +49,7 @@ public final class Elector {
     }
 
     /** Sends messages to the other monitors. */
-    public interface Network {
+    public interface ElectionMessageSender {
         void send(int rank, Message message);
 
         /** Tries to reconnect to a monitor immediately, to find out whether it is reachable. */
@@ -59,8 +59,8 @@ public final class Elector {
     }
 
     private final ElectionLogic logic;
-    private final Committer committer;
-    private final Network network;
+    private final AsyncStoreCommitter committer;
+    private final ElectionMessageSender network;
     private final Listener listener;
     private final Supplier<MonMap> map;
     private final Supplier<Electorate> electorate;
@@ -75,9 +75,9 @@ public final class Elector {
 
     public Elector(
             ElectionLogic logic,
-            Committer committer,
+            AsyncStoreCommitter committer,
             Reactor reactor,
-            Network network,
+            ElectionMessageSender network,
             Listener listener,
             Supplier<MonMap> map,
             Supplier<Electorate> electorate,
@@ -129,12 +129,13 @@ public final class Elector {
         connectivity.learn(m.scoring());
         peerFeatures.put(from, m.monFeatures());
         switch (m.op()) {
-            case MonElection.PROPOSE -> on(new ElectionEvent.Propose(from, m.epoch()));
+            case MonElection.PROPOSE -> on(new ElectionEvent.ProposalReceived(from, m.epoch()));
             case MonElection.ACK -> {
                 peerMetadata.put(from, m.metadata());
-                on(new ElectionEvent.Ack(from, m.epoch()));
+                on(new ElectionEvent.VoteReceived(from, m.epoch()));
             }
-            case MonElection.VICTORY -> on(new ElectionEvent.Victory(from, m.epoch(), new TreeSet<>(m.quorum())));
+            case MonElection.VICTORY ->
+                on(new ElectionEvent.PeerDeclaredVictory(from, m.epoch(), new TreeSet<>(m.quorum())));
             default -> {}
         }
     }
@@ -179,7 +180,7 @@ public final class Elector {
                     drain();
                 });
             }
-            case ElectionEffect.Join j -> listener.electing();
+            case ElectionEffect.ElectionStarted j -> listener.electing();
             case ElectionEffect.SendPropose s -> propose(s.epoch());
             case ElectionEffect.ResendPropose r ->
                 network.send(r.to(), message(MonElection.PROPOSE, r.epoch(), List.of()));
@@ -189,8 +190,8 @@ public final class Elector {
                 int self = electorate.get().rank();
                 s.quorum().stream().filter(rank -> rank != self).forEach(rank -> network.send(rank, victory));
             }
-            case ElectionEffect.Win w -> listener.won(w.epoch(), w.quorum());
-            case ElectionEffect.Lose l -> listener.lost(l.epoch(), l.leader(), l.quorum());
+            case ElectionEffect.BecomeLeader w -> listener.won(w.epoch(), w.quorum());
+            case ElectionEffect.BecomePeon l -> listener.lost(l.epoch(), l.leader(), l.quorum());
             case ElectionEffect.StartTimer a -> timer.set(a.after(), () -> on(new ElectionEvent.TimedOut()));
             case ElectionEffect.CancelTimer d -> timer.cancel();
             case ElectionEffect.Bootstrap b -> {

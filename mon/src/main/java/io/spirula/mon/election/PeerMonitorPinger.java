@@ -44,7 +44,7 @@ public final class PeerMonitorPinger {
     }
 
     private final Reactor reactor;
-    private final Elector.Network network;
+    private final Elector.ElectionMessageSender network;
     private final ConnectivityScoreStore connectivity;
     private final Supplier<MonMap> map;
     private final Supplier<ConnectivitySettings> settings;
@@ -56,7 +56,7 @@ public final class PeerMonitorPinger {
 
     public PeerMonitorPinger(
             Reactor reactor,
-            Elector.Network network,
+            Elector.ElectionMessageSender network,
             ConnectivityScoreStore connectivity,
             Supplier<MonMap> map,
             Supplier<ConnectivitySettings> settings) {

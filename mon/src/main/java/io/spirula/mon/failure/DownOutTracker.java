@@ -39,7 +39,7 @@ public final class DownOutTracker {
      * Returns the OSDs to mark out because they have been down long enough. If the limits do not allow all of them,
      * returns only the first ones.
      */
-    public List<MarkOutDecision> due(OsdMap map, CurrentTime now, FailureSettings settings) {
+    public List<MarkOutDecision> due(OsdMap map, WallAndMonotonicTime now, OsdFailureSettings settings) {
         List<MarkOutDecision> due = new ArrayList<>();
         for (Map.Entry<Integer, Long> watched : sinceNanos.entrySet()) {
             int osd = watched.getKey();
@@ -66,8 +66,8 @@ public final class DownOutTracker {
     /**
      * Returns how long an OSD may stay down before it is marked out, or null if it is never marked out automatically.
      */
-    private static @Nullable Duration wait(OsdMapEntry row, Duration down, FailureSettings settings) {
-        FailureSettings.MarkOut out = settings.out();
+    private static @Nullable Duration wait(OsdMapEntry row, Duration down, OsdFailureSettings settings) {
+        OsdFailureSettings.MarkOutSettings out = settings.out();
         if (row.has(OsdState.DESTROYED)) {
             return out.destroyedInterval().isZero() ? null : out.destroyedInterval();
         }

@@ -17,7 +17,8 @@ final class LaggyHistory {
      *
      * @param bootEpoch the epoch in which this process was first up; 0 for never
      */
-    static OsdXInfo afterBoot(OsdXInfo before, int bootEpoch, Instant now, FailureSettings.Laggy settings) {
+    static OsdXInfo afterBoot(
+            OsdXInfo before, int bootEpoch, Instant now, OsdFailureSettings.LaggyEstimateSettings settings) {
         double weight = settings.weight();
         double keep = 1 - weight;
         if (bootEpoch == 0) {
@@ -37,7 +38,7 @@ final class LaggyHistory {
      *
      * @param elapsed the time since the OSD seemed to fail
      */
-    static Duration extraGrace(OsdXInfo xinfo, Duration elapsed, FailureSettings.Laggy settings) {
+    static Duration extraGrace(OsdXInfo xinfo, Duration elapsed, OsdFailureSettings.LaggyEstimateSettings settings) {
         double halflives = seconds(elapsed) / Math.max(1e-9, seconds(settings.halflife()));
         double extra =
                 Math.pow(0.5, halflives) * Integer.toUnsignedLong(xinfo.laggyInterval()) * xinfo.laggyProbability();

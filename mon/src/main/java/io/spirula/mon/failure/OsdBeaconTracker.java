@@ -41,7 +41,7 @@ public final class OsdBeaconTracker {
      * Returns the OSDs to mark down because their beacons have stopped. The last beacon must be older than the timeout,
      * and also older than twice the OSD's beacon interval, so that one lost beacon is tolerated.
      */
-    public List<MarkDownDecision> silent(OsdMap map, CurrentTime now, FailureSettings settings) {
+    public List<MarkDownDecision> silent(OsdMap map, WallAndMonotonicTime now, OsdFailureSettings settings) {
         List<MarkDownDecision> silent = new ArrayList<>();
         if (now.since(listeningSinceNanos).compareTo(settings.reportTimeout()) < 0) {
             return silent;

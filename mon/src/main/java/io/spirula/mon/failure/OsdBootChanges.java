@@ -18,7 +18,7 @@ public record OsdBootChanges(int weight, OsdXInfo xinfo) {
      *
      * @param bootEpoch the epoch in which this process was first up, or 0 for never
      */
-    public static OsdBootChanges of(OsdMap map, int osd, int bootEpoch, Instant now, FailureSettings settings) {
+    public static OsdBootChanges of(OsdMap map, int osd, int bootEpoch, Instant now, OsdFailureSettings settings) {
         OsdMapEntry row = map.osd(osd);
         OsdXInfo xinfo = LaggyHistory.afterBoot(row.xinfo(), bootEpoch, now, settings.laggy());
         if (row.weight() != OsdMapEntry.OUT) {

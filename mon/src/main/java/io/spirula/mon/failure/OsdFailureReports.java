@@ -64,7 +64,7 @@ public final class OsdFailureReports {
      * Returns the OSDs to mark down now because of failure reports. Also drops old reports that never sufficed, because
      * a reporter may have been unable to withdraw its report.
      */
-    public List<MarkDownDecision> judge(OsdMap map, CurrentTime now, FailureSettings settings) {
+    public List<MarkDownDecision> judge(OsdMap map, WallAndMonotonicTime now, OsdFailureSettings settings) {
         List<MarkDownDecision> verdicts = new ArrayList<>();
         Duration stale = settings.heartbeatGrace().plus(settings.heartbeatStale());
         for (int target : List.copyOf(reports.keySet())) {
@@ -81,7 +81,8 @@ public final class OsdFailureReports {
     }
 
     /** Returns the decision to mark an OSD down, or null if the reports do not suffice. */
-    public @Nullable MarkDownDecision judge(OsdMap map, int target, CurrentTime now, FailureSettings settings) {
+    public @Nullable MarkDownDecision judge(
+            OsdMap map, int target, WallAndMonotonicTime now, OsdFailureSettings settings) {
         TreeMap<Integer, Long> reporters = reports.get(target);
         if (reporters == null || map.isDown(target)) {
             return null;
@@ -111,7 +112,7 @@ public final class OsdFailureReports {
 
     /** Returns the name of the OSD's CRUSH ancestor of the given type, or the OSD's own name if there is none. */
     private static String subtree(OsdMap map, int osd, String type) {
-        for (AbstractCrushMap.Location above : map.crushMap().fullLocation(osd)) {
+        for (AbstractCrushMap.AncestorBucket above : map.crushMap().fullLocation(osd)) {
             if (above.type().equals(type)) {
                 return above.name();
             }
@@ -129,7 +130,7 @@ public final class OsdFailureReports {
             TreeMap<Integer, Long> reporters,
             Duration failedFor,
             Instant now,
-            FailureSettings settings) {
+            OsdFailureSettings settings) {
         Duration grace = settings.heartbeatGrace();
         if (!settings.adjustHeartbeatGrace()) {
             return grace;

@@ -11,7 +11,7 @@ import io.spirula.common.maps.OsdRestrictionFlag;
 public final class OsdMarkPolicy {
     private OsdMarkPolicy() {}
 
-    public static boolean mayMarkDown(OsdMap map, int osd, FailureSettings settings) {
+    public static boolean mayMarkDown(OsdMap map, int osd, OsdFailureSettings settings) {
         return mayMarkDown(map, osd, 0, settings);
     }
 
@@ -21,7 +21,7 @@ public final class OsdMarkPolicy {
      * @param decided the number of OSDs that the caller has already decided to mark down, but that {@code map} still
      *     shows as up
      */
-    static boolean mayMarkDown(OsdMap map, int osd, int decided, FailureSettings settings) {
+    static boolean mayMarkDown(OsdMap map, int osd, int decided, OsdFailureSettings settings) {
         int all = map.numOsds();
         return !OsdRestrictionFlag.NODOWN.holds(map, osd)
                 && all > 0
@@ -42,7 +42,7 @@ public final class OsdMarkPolicy {
      * @param decided the number of OSDs that the caller has already decided to mark out, but that {@code map} still
      *     shows as in
      */
-    static boolean mayMarkMoreOut(OsdMap map, int decided, FailureSettings settings) {
+    static boolean mayMarkMoreOut(OsdMap map, int decided, OsdFailureSettings settings) {
         int all = map.numOsds();
         return all > 0 && (float) (map.numInOsds() - decided) / all >= (float) settings.minInRatio();
     }

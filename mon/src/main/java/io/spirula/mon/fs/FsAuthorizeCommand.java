@@ -5,9 +5,9 @@ import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record FsAuthorizeCommand(MdsmapService mdsmap, AuthService auth, ConfigService options) {
 
-    public Outcome handle(CommandCall call) {
+    public CommandHandlerResult handle(CommandInvocation call) {
         String name = call.string("filesystem");
         if (!FsCapsMerger.meansAll(name) && mdsmap.map().idOf(name) == FsMap.NONE) {
-            return Outcome.refused(Errno.EINVAL, "filesystem " + CommandCall.shown(name) + " does not exist.");
+            return CommandHandlerResult.refused(
+                    Errno.EINVAL, "filesystem " + CommandInvocation.shown(name) + " does not exist.");
         }
         List<FsCapsMerger.PathGrant> directories = directories(call.strings("caps"));
         Map<String, String> caps = new FsCapsMerger(Map.of()).with(name, directories);
@@ -56,7 +57,7 @@ public record FsAuthorizeCommand(MdsmapService mdsmap, AuthService auth, ConfigS
      * secret. A sender without full caps for {@code ceph auth} may therefore change only a key whose caps it could have
      * granted itself.
      */
-    private static boolean mayChange(CommandCall call, EntityAuth known) {
+    private static boolean mayChange(CommandInvocation call, EntityAuth known) {
         MonCaps sender = call.sender().caps();
         return sender.managesKeys()
                 || new FsCapsMerger(known.caps())
@@ -80,7 +81,8 @@ public record FsAuthorizeCommand(MdsmapService mdsmap, AuthService auth, ConfigS
         if (at < words.size()) {
             throw new CommandException(
                     Errno.EINVAL,
-                    "'" + CommandCall.shown(words.get(at)) + "' is neither root_squash nor a path with permissions");
+                    "'" + CommandInvocation.shown(words.get(at))
+                            + "' is neither root_squash nor a path with permissions");
         }
         invalidIf(directories.isEmpty(), "give a path and its permissions");
         return directories;

@@ -6,9 +6,9 @@ import static io.spirula.common.control.CommandPreconditions.refuseIf;
 import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.PgMapDigest;
 import io.spirula.common.encoding.SortedCollections;
@@ -76,7 +76,7 @@ public record FsCommands(
         return FsLookup.isNumber(text) && osdmap.pendingMap().poolId(text) < 0 ? Long.parseLong(text) : poolNamed(text);
     }
 
-    private Outcome create(CommandCall call) {
+    private CommandHandlerResult create(CommandInvocation call) {
         String name = call.string("fs_name");
         lookup.checkChange(call, name);
         long metadata = poolNamed(call.string("metadata"));
@@ -86,8 +86,8 @@ public record FsCommands(
         MdsMap existing = before.fileSystems().get(before.idOf(name));
         if (existing != null) {
             return existing.metadataPool() == metadata && existing.dataPools().getFirst() == data
-                    ? Outcome.committed("filesystem '" + name + "' already exists")
-                    : Outcome.refused(Errno.EINVAL, "filesystem already exists with name '" + name + "'");
+                    ? CommandHandlerResult.committed("filesystem '" + name + "' already exists")
+                    : CommandHandlerResult.refused(Errno.EINVAL, "filesystem already exists with name '" + name + "'");
         }
         checkNew(call, metadata, data);
         int id = (int) call.integer("fscid", before.nextId());
@@ -106,10 +106,10 @@ public record FsCommands(
             b.nextId = Math.max(b.nextId, id + 1);
             b.defaultId = b.fileSystems.size() == 1 ? id : b.defaultId;
         }));
-        return Outcome.committed("new fs with metadata pool " + metadata + " and data pool " + data);
+        return CommandHandlerResult.committed("new fs with metadata pool " + metadata + " and data pool " + data);
     }
 
-    private void checkNew(CommandCall call, long metadata, long data) {
+    private void checkNew(CommandInvocation call, long metadata, long data) {
         FsMap map = mdsmap.pending();
         boolean force = call.flag("force");
         invalidIf(metadata == data, "the metadata pool and the data pool must be different pools");
@@ -217,18 +217,19 @@ public record FsCommands(
         return pool.toBuilder().applications(applications);
     }
 
-    private Outcome fail(CommandCall call) {
+    private CommandHandlerResult fail(CommandInvocation call) {
         int id = lookup.toChange(call);
         mdsmap.pending().fileSystem(id).daemons().values().forEach(daemon -> lookup.checkFailure(call, daemon));
         mdsmap.change(id, fs -> fs.flag(MdsMap.NOT_JOINABLE, true));
         mdsmap.pending().fileSystem(id).daemons().values().forEach(mdsmap::fail);
-        return Outcome.committed(call.string("fs_name")
+        return CommandHandlerResult.committed(call.string("fs_name")
                 + " marked not joinable; MDS cannot join the cluster. All MDS ranks marked failed.");
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         if (mdsmap.pending().idOf(call.string("fs_name")) == FsMap.NONE) {
-            return Outcome.committed("filesystem '" + CommandCall.shown(call.string("fs_name")) + "' does not exist");
+            return CommandHandlerResult.committed(
+                    "filesystem '" + CommandInvocation.shown(call.string("fs_name")) + "' does not exist");
         }
         int id = lookup.toChange(call);
         invalidIf(
@@ -242,10 +243,10 @@ public record FsCommands(
             b.fileSystems.remove(id);
             b.defaultId = b.defaultId == id ? FsMap.NONE : b.defaultId;
         }));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome reset(CommandCall call) {
+    private CommandHandlerResult reset(CommandInvocation call) {
         int id = lookup.toChange(call);
         MdsMap old = mdsmap.pending().fileSystem(id);
         invalidIf(
@@ -269,20 +270,20 @@ public record FsCommands(
             fs.stopped.remove(0);
         });
         mdsmap.change(map -> map.with(b -> b.fileSystems.put(id, reset)));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
     /**
      * Handles {@code fs rename}. The same commit updates the pools' tags, the subvolume auth IDs and
      * {@code mds_join_fs}, but not the caps that {@code fs authorize} granted.
      */
-    private Outcome rename(CommandCall call) {
+    private CommandHandlerResult rename(CommandInvocation call) {
         String from = call.string("fs_name");
         String to = call.string("new_fs_name");
         FsMap visible = lookup.pending(call);
         if (visible.idOf(from) == FsMap.NONE) {
             refuseIf(visible.idOf(to) == FsMap.NONE, Errno.ENOENT, "File system '" + from + "' does not exist");
-            return Outcome.committed(
+            return CommandHandlerResult.committed(
                     "File system may already have been renamed. Desired file system '" + to + "' exists.");
         }
         int id = lookup.toChange(call);
@@ -310,8 +311,9 @@ public record FsCommands(
         renameInSubvolumeKeys(from, to);
         configKeys.move(ConfigKeyService.tenantsOf(from), ConfigKeyService.tenantsOf(to));
         options.replaceValue("mds_join_fs", from, to);
-        return Outcome.committed("File system is renamed. cephx credentials authorized to old file system name"
-                + " need to be reauthorized to new file system name.");
+        return CommandHandlerResult.committed(
+                "File system is renamed. cephx credentials authorized to old file system name"
+                        + " need to be reauthorized to new file system name.");
     }
 
     /**
@@ -334,37 +336,37 @@ public record FsCommands(
         }
     }
 
-    private Outcome addDataPool(CommandCall call) {
+    private CommandHandlerResult addDataPool(CommandInvocation call) {
         int id = lookup.toChange(call);
         long pool = poolNamedOrNumbered(call.string("pool"));
         checkPool(pool, PoolRole.MORE_DATA, false);
         MdsMap fs = mdsmap.pending().fileSystem(id);
         if (fs.dataPools().contains(pool)) {
-            return Outcome.committed("data pool " + pool + " is already on fs " + fs.name());
+            return CommandHandlerResult.committed("data pool " + pool + " is already on fs " + fs.name());
         }
         invalidIf(
                 mdsmap.pending().usesPool(pool),
                 "pool '" + call.string("pool") + "' is already in use by a file system");
         tag(pool, "data", fs.name());
         mdsmap.change(id, b -> b.dataPools.add(pool));
-        return Outcome.committed("added data pool " + pool + " to fsmap");
+        return CommandHandlerResult.committed("added data pool " + pool + " to fsmap");
     }
 
-    private Outcome removeDataPool(CommandCall call) {
+    private CommandHandlerResult removeDataPool(CommandInvocation call) {
         int id = lookup.toChange(call);
         long pool = poolNamedOrNumbered(call.string("pool"));
         int index = mdsmap.pending().fileSystem(id).dataPools().indexOf(pool);
         invalidIf(index == 0, "cannot remove default data pool");
         if (index < 0) {
-            return Outcome.committed("");
+            return CommandHandlerResult.committed("");
         }
         mdsmap.change(id, b -> b.dataPools.remove(index));
-        return Outcome.committed("removed data pool " + pool + " from fsmap");
+        return CommandHandlerResult.committed("removed data pool " + pool + " from fsmap");
     }
 
-    private Outcome setDefault(CommandCall call) {
+    private CommandHandlerResult setDefault(CommandInvocation call) {
         int id = lookup.toChange(call);
         mdsmap.change(map -> map.with(b -> b.defaultId = id));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

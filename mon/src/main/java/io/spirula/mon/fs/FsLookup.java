@@ -3,8 +3,8 @@ package io.spirula.mon.fs;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.types.Errno;
@@ -21,15 +21,15 @@ public record FsLookup(MdsmapService mdsmap) {
         }
     }
 
-    FsMap visible(CommandCall call, FsMap map) {
+    FsMap visible(CommandInvocation call, FsMap map) {
         return map.limitedTo(call.sender().caps()::seesFileSystem);
     }
 
-    FsMap committed(CommandCall call) {
+    FsMap committed(CommandInvocation call) {
         return visible(call, mdsmap.map());
     }
 
-    FsMap pending(CommandCall call) {
+    FsMap pending(CommandInvocation call) {
         return visible(call, mdsmap.pending());
     }
 
@@ -38,7 +38,7 @@ public record FsLookup(MdsmapService mdsmap) {
      *
      * @throws CommandException if the sender may not change that file system
      */
-    int toChange(CommandCall call) {
+    int toChange(CommandInvocation call) {
         String name = call.string("fs_name");
         int id = pending(call).idOf(name);
         refuseIf(id == FsMap.NONE, Errno.ENOENT, "Filesystem not found: '" + name + "'");
@@ -52,7 +52,7 @@ public record FsLookup(MdsmapService mdsmap) {
      *
      * @throws CommandException with EPERM if they do not
      */
-    void checkChange(CommandCall call, String name) {
+    void checkChange(CommandInvocation call, String name) {
         refuseIf(!call.sender().caps().changesFileSystem(name), Errno.EPERM, "Permission denied: '" + name + "'");
     }
 
@@ -60,7 +60,7 @@ public record FsLookup(MdsmapService mdsmap) {
      * Throws a CommandException if a failover of the MDS would take long, unless the command has
      * {@code --yes-i-really-mean-it}.
      */
-    void checkFailure(CommandCall call, MdsInfo daemon) {
+    void checkFailure(CommandInvocation call, MdsInfo daemon) {
         refuseIf(
                 mdsmap.isSlowToReplace(daemon) && !call.flag("yes_i_really_mean_it"),
                 Errno.EPERM,
@@ -118,7 +118,9 @@ public record FsLookup(MdsmapService mdsmap) {
      * number.
      */
     static String noDaemon(String text) {
-        return text.matches("-?\\d+") ? "" : "MDS named '" + CommandCall.shown(text) + "' does not exist, or is not up";
+        return text.matches("-?\\d+")
+                ? ""
+                : "MDS named '" + CommandInvocation.shown(text) + "' does not exist, or is not up";
     }
 
     /** Parses a boolean argument. Ceph: parse_bool. */

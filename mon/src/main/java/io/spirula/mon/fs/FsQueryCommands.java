@@ -3,12 +3,12 @@ package io.spirula.mon.fs;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.FsMapJson;
 import io.spirula.common.control.FsMapText;
 import io.spirula.common.encoding.Bytes;
@@ -48,46 +48,46 @@ public record FsQueryCommands(OsdmapService osdmap, MdsmapService mdsmap, FsLook
     }
 
     /** Returns {@code text} for the plain format and {@code value} as JSON otherwise, terminated by a newline. */
-    private static Outcome answer(CommandCall call, String text, Object value) {
+    private static CommandHandlerResult answer(CommandInvocation call, String text, Object value) {
         String out = call.format().equals("plain")
                 ? text
                 : Json.render(value, call.format()).utf8();
-        return Outcome.output(out.isEmpty() || out.endsWith("\n") ? out : out + "\n");
+        return CommandHandlerResult.output(out.isEmpty() || out.endsWith("\n") ? out : out + "\n");
     }
 
-    private static Outcome json(CommandCall call, Object value) {
+    private static CommandHandlerResult json(CommandInvocation call, Object value) {
         return answer(call, Json.render(value, "json-pretty").utf8(), value);
     }
 
-    private int named(CommandCall call) {
+    private int named(CommandInvocation call) {
         int id = lookup.committed(call).idOf(call.string("fs_name"));
         refuseIf(id == FsMap.NONE, Errno.ENOENT, "filesystem '" + call.string("fs_name") + "' not found");
         return id;
     }
 
-    private Outcome stat(CommandCall call) {
+    private CommandHandlerResult stat(CommandInvocation call) {
         FsMap map = lookup.committed(call);
         return answer(
                 call, FsMapText.summary(map), FsMapJson.withEpochs(map, mdsmap.firstCommitted(), mdsmap.version()));
     }
 
-    private Outcome dump(CommandCall call) {
+    private CommandHandlerResult dump(CommandInvocation call) {
         long epoch = ClusterMapJson.epoch(call, mdsmap.map().epoch());
         FsMap stored = orMissing(mdsmap.mapOf(epoch), "there is no map for epoch " + epoch);
         FsMap map = lookup.visible(call, stored);
         return answer(call, FsMapText.of(map), FsMapJson.of(map)).withText("dumped fsmap epoch " + epoch);
     }
 
-    private Outcome get(CommandCall call) {
+    private CommandHandlerResult get(CommandInvocation call) {
         int id = named(call);
         return answer(call, FsMapText.of(mdsmap.map(), id), FsMapJson.of(mdsmap.map(), id));
     }
 
-    private static Outcome compat(CommandCall call, CompatSet compat) {
+    private static CommandHandlerResult compat(CommandInvocation call, CompatSet compat) {
         return answer(call, FsMapText.of(compat), FsMapJson.of(compat));
     }
 
-    private Outcome list(CommandCall call) {
+    private CommandHandlerResult list(CommandInvocation call) {
         OsdMap pools = osdmap.map();
         StringBuilder text = new StringBuilder();
         List<Object> list = new ArrayList<>();
@@ -108,7 +108,7 @@ public record FsQueryCommands(OsdmapService osdmap, MdsmapService mdsmap, FsLook
         return answer(call, list.isEmpty() ? "No filesystems enabled" : text.toString(), list);
     }
 
-    private static Outcome features(CommandCall call) {
+    private static CommandHandlerResult features(CommandInvocation call) {
         List<Object> list = new ArrayList<>();
         StringBuilder text = new StringBuilder();
         FsFeatures.of(-1).forEach((bit, name) -> {
@@ -118,7 +118,7 @@ public record FsQueryCommands(OsdmapService osdmap, MdsmapService mdsmap, FsLook
         return answer(call, text.toString(), list);
     }
 
-    private Outcome metadata(CommandCall call) {
+    private CommandHandlerResult metadata(CommandInvocation call) {
         FsMap map = lookup.committed(call);
         if (!call.has("who")) {
             return json(
@@ -129,24 +129,25 @@ public record FsQueryCommands(OsdmapService osdmap, MdsmapService mdsmap, FsLook
         }
         MdsInfo daemon = FsLookup.daemon(map, call.string("who"));
         return daemon == null
-                ? new Outcome(-Errno.EINVAL, FsLookup.noDaemon(call.string("who")), Bytes.of("{}\n"), false)
+                ? new CommandHandlerResult(
+                        -Errno.EINVAL, FsLookup.noDaemon(call.string("who")), Bytes.of("{}\n"), false)
                 : json(call, metadata(daemon));
     }
 
     private Json metadata(MdsInfo daemon) {
-        return CommandOutputs.object(mdsmap.metadata(daemon.gid()));
+        return CommandOutputFormats.object(mdsmap.metadata(daemon.gid()));
     }
 
-    private Outcome count(CommandCall call, String property) {
+    private CommandHandlerResult count(CommandInvocation call, String property) {
         Set<Long> gids = mdsmap.map().daemons().keySet();
         return json(
                 call, DaemonMetadata.count(gids.stream().map(mdsmap::metadata).toList(), property));
     }
 
-    private Outcome okToStop(CommandCall call) {
+    private CommandHandlerResult okToStop(CommandInvocation call) {
         FsMap map = lookup.committed(call);
         if (map.fileSystems().values().stream().anyMatch(MdsMap::isDegraded)) {
-            return Outcome.refused(Errno.EBUSY, "one or more filesystems is currently degraded");
+            return CommandHandlerResult.refused(Errno.EBUSY, "one or more filesystems is currently degraded");
         }
         List<MdsInfo> stopping = call.strings("ids").stream()
                 .flatMap(id -> Stream.ofNullable(FsLookup.daemon(map, id)))
@@ -165,8 +166,8 @@ public record FsQueryCommands(OsdmapService osdmap, MdsmapService mdsmap, FsLook
         refuseIf(
                 map.standbys().size() - standby.size() < active.size(),
                 Errno.EBUSY,
-                "insufficent standby MDS daemons to stop active gids " + CommandOutputs.joined(active)
-                        + " and/or standby gids " + CommandOutputs.joined(standby));
-        return Outcome.text("should be safe to stop [" + String.join(",", call.strings("ids")) + "]");
+                "insufficent standby MDS daemons to stop active gids " + CommandOutputFormats.joined(active)
+                        + " and/or standby gids " + CommandOutputFormats.joined(standby));
+        return CommandHandlerResult.text("should be safe to stop [" + String.join(",", call.strings("ids")) + "]");
     }
 }

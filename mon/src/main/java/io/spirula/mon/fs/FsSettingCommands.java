@@ -3,9 +3,9 @@ package io.spirula.mon.fs;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.fs.FsFeatures;
@@ -32,12 +32,12 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
         commands.on("fs required_client_features", this::requireFeature);
     }
 
-    private Outcome change(int id, String text, Consumer<MdsMap.Builder> change) {
+    private CommandHandlerResult change(int id, String text, Consumer<MdsMap.Builder> change) {
         mdsmap.change(id, change);
-        return Outcome.committed(text);
+        return CommandHandlerResult.committed(text);
     }
 
-    private Outcome set(CommandCall call) {
+    private CommandHandlerResult set(CommandInvocation call) {
         int id = lookup.toChange(call);
         String value = call.string("val");
         return switch (call.string("var")) {
@@ -66,7 +66,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
             case "allow_standby_replay" -> standbyReplay(id, FsLookup.bool(value));
             case "refuse_client_session" -> refuseSessions(id, FsLookup.bool(value));
             case "allow_dirfrags" ->
-                Outcome.text("Directory fragmentation is now permanently enabled."
+                CommandHandlerResult.text("Directory fragmentation is now permanently enabled."
                         + " This command is DEPRECATED and will be REMOVED from future releases.");
             case "down" -> down(id, FsLookup.bool(value));
             case "joinable" -> joinable(id, FsLookup.bool(value), "");
@@ -77,7 +77,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
                         " WARNING: cluster_down flag is deprecated and will be"
                                 + " removed in a future version. Please use \"joinable\".");
             case "min_compat_client" -> minCompatClient(id, value);
-            default -> Outcome.refused(Errno.EINVAL, "unknown variable " + call.string("var"));
+            default -> CommandHandlerResult.refused(Errno.EINVAL, "unknown variable " + call.string("var"));
         };
     }
 
@@ -86,7 +86,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
      *
      * @param rule the text that follows "VARIABLE must" in the error message for a value that is too small
      */
-    private static long atLeast(CommandCall call, long least, String rule) {
+    private static long atLeast(CommandInvocation call, long least, String rule) {
         if (!call.string("val").matches("[+-]?\\d{1,18}")) {
             throw new CommandException(Errno.EINVAL, call.string("var") + " requires an integer value");
         }
@@ -99,7 +99,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
         return (int) Math.min(number, Integer.MAX_VALUE);
     }
 
-    private static int seconds(CommandCall call) {
+    private static int seconds(CommandInvocation call) {
         return small(atLeast(call, MIN_SESSION_SECONDS, "be at least " + MIN_SESSION_SECONDS + "s"));
     }
 
@@ -111,7 +111,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
         }
     }
 
-    private Outcome maxMds(int id, String value) {
+    private CommandHandlerResult maxMds(int id, String value) {
         invalidIf(!value.matches("[+-]?\\d{1,18}"), "Expected option value to be integer, got '" + value + "'");
         long count = Long.parseLong(value);
         invalidIf(count <= 0, "You must specify at least one MDS");
@@ -122,7 +122,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
         });
     }
 
-    private Outcome inlineData(int id, CommandCall call) {
+    private CommandHandlerResult inlineData(int id, CommandInvocation call) {
         boolean enable = FsLookup.bool(call.string("val"));
         refuseIf(
                 enable && !call.flag("yes_i_really_really_mean_it"),
@@ -132,14 +132,14 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
         return change(id, "inline data " + (enable ? "enabled" : "disabled"), fs -> fs.inlineData = enable);
     }
 
-    private Outcome standbyReplay(int id, boolean allow) {
+    private CommandHandlerResult standbyReplay(int id, boolean allow) {
         mdsmap.pending().fileSystem(id).daemons().values().stream()
                 .filter(d -> !allow && !d.holdsRank())
                 .forEach(mdsmap::fail);
         return change(id, "", fs -> allow(fs, MdsMap.ALLOW_STANDBY_REPLAY, allow));
     }
 
-    private Outcome refuseSessions(int id, boolean refuse) {
+    private CommandHandlerResult refuseSessions(int id, boolean refuse) {
         boolean same = mdsmap.pending().fileSystem(id).has(MdsMap.REFUSE_CLIENT_SESSION) == refuse;
         String state = refuse ? "blocked from establishing" : "allowed to establish";
         return change(
@@ -148,7 +148,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
                 fs -> fs.flag(MdsMap.REFUSE_CLIENT_SESSION, refuse));
     }
 
-    private Outcome down(int id, boolean down) {
+    private CommandHandlerResult down(int id, boolean down) {
         MdsMap before = mdsmap.pending().fileSystem(id);
         int count = down ? 0 : Math.max(1, before.oldMaxMds());
         return change(id, before.name() + (down ? " marked down. " : " marked up, max_mds = " + count), fs -> {
@@ -157,7 +157,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
         });
     }
 
-    private Outcome joinable(int id, boolean joinable, String warning) {
+    private CommandHandlerResult joinable(int id, boolean joinable, String warning) {
         String text = joinable ? " marked joinable; MDS may join" : " marked not joinable; MDS cannot join";
         return change(
                 id,
@@ -165,7 +165,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
                 fs -> fs.flag(MdsMap.NOT_JOINABLE, !joinable));
     }
 
-    private Outcome minCompatClient(int id, String name) {
+    private CommandHandlerResult minCompatClient(int id, String name) {
         int release = Stream.of(CephRelease.values())
                 .filter(r -> r.toString().equals(name))
                 .mapToInt(CephRelease::number)
@@ -182,16 +182,17 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
                 fs -> fs.requiredClientFeatures = index < 0 ? 0 : 1L << bits[index]);
     }
 
-    private Outcome setFlag(CommandCall call) {
+    private CommandHandlerResult setFlag(CommandInvocation call) {
         lookup.checkChange(call, "");
         boolean enable;
         try {
             enable = FsLookup.bool(call.string("val"));
         } catch (CommandException r) {
-            return Outcome.refused(r.errno(), r.text() + "Invalid boolean value '" + call.string("val") + "'");
+            return CommandHandlerResult.refused(
+                    r.errno(), r.text() + "Invalid boolean value '" + call.string("val") + "'");
         }
         mdsmap.change(map -> map.with(b -> b.multipleEnabled = enable));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
     /** Returns a copy of a CompatSet with a feature added, or removed if {@code name} is null. */
@@ -203,7 +204,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
                 : new CompatSet(changed, set.readOnlyCompat(), set.incompat());
     }
 
-    private Outcome compat(CommandCall call) {
+    private CommandHandlerResult compat(CommandInvocation call) {
         int id = lookup.toChange(call);
         MdsMap fs = mdsmap.pending().fileSystem(id);
         long feature = call.integer("feature", 0);
@@ -225,8 +226,8 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
         invalidIf(name.isEmpty(), "adding a feature requires a feature string");
         if (known != null) {
             return known.equals(name)
-                    ? Outcome.committed("feature already exists")
-                    : Outcome.refused(Errno.EEXIST, "feature with differing name `" + known + "' exists");
+                    ? CommandHandlerResult.committed("feature already exists")
+                    : CommandHandlerResult.refused(Errno.EEXIST, "feature with differing name `" + known + "' exists");
         }
         return change(
                 id,
@@ -234,7 +235,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
                 b -> b.compat = withFeature(b.compat, incompatible, feature, name));
     }
 
-    private Outcome requireFeature(CommandCall call) {
+    private CommandHandlerResult requireFeature(CommandInvocation call) {
         int id = lookup.toChange(call);
         String value = call.string("val");
         boolean numbered = value.matches("-?\\d{1,9}");
@@ -244,7 +245,7 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
         boolean add = call.string("subop").equals("add");
         String feature = "feature '" + FsFeatures.NAMES.get(bit) + "'";
         if (add == ((mdsmap.pending().fileSystem(id).requiredClientFeatures() >>> bit & 1) != 0)) {
-            return Outcome.committed(feature + " is already " + (add ? "set" : "unset"));
+            return CommandHandlerResult.committed(feature + " is already " + (add ? "set" : "unset"));
         }
         return change(
                 id,

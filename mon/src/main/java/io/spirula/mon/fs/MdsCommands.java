@@ -4,9 +4,9 @@ import static io.spirula.common.control.CommandPreconditions.orInvalid;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 import static io.spirula.common.control.CommandPreconditions.requireSure;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.FsMapText;
 import io.spirula.common.maps.fs.FsMap;
@@ -36,7 +36,7 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
      *
      * @throws CommandException if the sender may not change that MDS's file system
      */
-    private @Nullable MdsInfo toChange(CommandCall call, String who) {
+    private @Nullable MdsInfo toChange(CommandInvocation call, String who) {
         FsMap map = lookup.pending(call);
         MdsInfo daemon = FsLookup.daemon(map, who);
         if (daemon != null) {
@@ -49,62 +49,62 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
         return daemon;
     }
 
-    private FsLookup.MdsRole toChange(CommandCall call) {
+    private FsLookup.MdsRole toChange(CommandInvocation call) {
         FsMap map = lookup.pending(call);
         FsLookup.MdsRole role = FsLookup.role(map, call.string("role"));
         lookup.checkChange(call, map.fileSystem(role.id()).name());
         return role;
     }
 
-    private Outcome freeze(CommandCall call) {
+    private CommandHandlerResult freeze(CommandInvocation call) {
         MdsInfo daemon =
                 orInvalid(toChange(call, call.string("role_or_gid")), FsLookup.noDaemon(call.string("role_or_gid")));
         boolean frozen = FsLookup.bool(call.string("val"));
         mdsmap.change(map -> MdsRoleTransitions.put(map, daemon.with(d -> d.frozen = frozen)));
-        return Outcome.committed((frozen ? "freezing" : "unfreezing") + " mds." + daemon.gid());
+        return CommandHandlerResult.committed((frozen ? "freezing" : "unfreezing") + " mds." + daemon.gid());
     }
 
-    private Outcome fail(CommandCall call) {
+    private CommandHandlerResult fail(CommandInvocation call) {
         String who = call.string("role_or_gid");
         MdsInfo daemon = toChange(call, who);
         if (daemon == null) {
-            return Outcome.text(FsLookup.noDaemon(who) + "MDS named '" + CommandCall.shown(who)
+            return CommandHandlerResult.text(FsLookup.noDaemon(who) + "MDS named '" + CommandInvocation.shown(who)
                     + "' does not exist, is not up or you lack the permission to see.");
         }
         lookup.checkFailure(call, daemon);
         mdsmap.fail(daemon);
         log.info("daemon mds." + daemon.name() + " marked failed by "
                 + call.sender().entity());
-        return Outcome.committed("failed mds gid " + daemon.gid());
+        return CommandHandlerResult.committed("failed mds gid " + daemon.gid());
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         long gid = call.integer("gid", -1);
         MdsInfo daemon = toChange(call, Long.toString(gid));
         if (daemon == null || daemon.gid() != gid) {
-            return Outcome.text("mds gid " + gid + " does not exist");
+            return CommandHandlerResult.text("mds gid " + gid + " does not exist");
         }
         refuseIf(
                 daemon.state().code() > 0,
                 Errno.EBUSY,
                 "cannot remove active mds." + daemon.name() + " rank " + daemon.rank());
         mdsmap.fail(daemon);
-        return Outcome.committed("removed mds gid " + gid);
+        return CommandHandlerResult.committed("removed mds gid " + gid);
     }
 
-    private Outcome repaired(CommandCall call) {
+    private CommandHandlerResult repaired(CommandInvocation call) {
         FsLookup.MdsRole role = toChange(call);
         if (!mdsmap.pending().fileSystem(role.id()).damaged().contains(role.rank())) {
-            return Outcome.text("nothing to do: rank is not damaged");
+            return CommandHandlerResult.text("nothing to do: rank is not damaged");
         }
         mdsmap.change(role.id(), fs -> {
             fs.damaged.remove(role.rank());
             fs.failed.add(role.rank());
         });
-        return Outcome.committed("repaired: restoring rank " + role);
+        return CommandHandlerResult.committed("repaired: restoring rank " + role);
     }
 
-    private Outcome removeFailed(CommandCall call) {
+    private CommandHandlerResult removeFailed(CommandInvocation call) {
         requireSure(
                 call,
                 "WARNING: this can make your filesystem inaccessible! "
@@ -113,22 +113,22 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
         try {
             role = toChange(call);
         } catch (CommandException r) {
-            return Outcome.refused(Errno.EINVAL, r.text() + "invalid role '" + call.string("role") + "'");
+            return CommandHandlerResult.refused(Errno.EINVAL, r.text() + "invalid role '" + call.string("role") + "'");
         }
         mdsmap.change(role.id(), fs -> fs.failed.remove(role.rank()));
-        return Outcome.committed("removed failed mds." + role);
+        return CommandHandlerResult.committed("removed failed mds." + role);
     }
 
-    private Outcome removeFeature(CommandCall call, boolean incompatible) {
+    private CommandHandlerResult removeFeature(CommandInvocation call, boolean incompatible) {
         lookup.checkChange(call, "");
         long feature = call.integer("feature", 0);
         CompatSet before = mdsmap.pending().defaultCompat();
         CompatSet after = FsSettingCommands.withFeature(before, incompatible, feature, null);
         String what = (incompatible ? "incompat" : "compat") + " feature " + feature;
         if (after.equals(before)) {
-            return Outcome.text(what + " not present in " + FsMapText.of(before));
+            return CommandHandlerResult.text(what + " not present in " + FsMapText.of(before));
         }
         mdsmap.change(map -> map.with(b -> b.defaultCompat = after));
-        return Outcome.committed("removing " + what);
+        return CommandHandlerResult.committed("removing " + what);
     }
 }

@@ -2,10 +2,10 @@ package io.spirula.mon.fs;
 
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.mgrlink.SubvolumeLocation;
 import io.spirula.common.types.EntityName;
@@ -37,10 +37,10 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
      * Runs {@code fs subvolume authorize}, {@code deauthorize} or {@code authorized_list}. Must be called while Paxos
      * is writeable.
      */
-    public Outcome run(CommandCall call, SubvolumeLocation place) {
+    public CommandHandlerResult run(CommandInvocation call, SubvolumeLocation place) {
         if (!(place.path() + place.pool() + place.namespace()).matches("[A-Za-z0-9_./-]+")
                 || !call.string("vol_name").matches("[A-Za-z0-9_.-]+")) {
-            return Outcome.refused(
+            return CommandHandlerResult.refused(
                     Errno.EINVAL,
                     "capabilities cannot name the volume, the path, the pool or the namespace of " + place.path());
         }
@@ -51,7 +51,7 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
         };
     }
 
-    private static String recordOf(CommandCall call) {
+    private static String recordOf(CommandInvocation call) {
         return ConfigKeyService.tenantsOf(call.string("vol_name")) + call.string("auth_id");
     }
 
@@ -112,29 +112,30 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
         return changed;
     }
 
-    private Outcome authorize(CommandCall call, SubvolumeLocation place) {
+    private CommandHandlerResult authorize(CommandInvocation call, SubvolumeLocation place) {
         String id = call.string("auth_id");
         String level = call.string("access_level", "rw");
         if (id.isEmpty() || !LEVELS.contains(level)) {
-            return Outcome.refused(Errno.EINVAL, "give an auth ID, and the access level r or rw");
+            return CommandHandlerResult.refused(Errno.EINVAL, "give an auth ID, and the access level r or rw");
         }
         if (!id.matches("[A-Za-z0-9_.@:+-]{1,255}")) {
-            return Outcome.refused(Errno.EINVAL, "an auth ID consists of at most 255 letters, digits and _.@:+-");
+            return CommandHandlerResult.refused(
+                    Errno.EINVAL, "an auth ID consists of at most 255 letters, digits and _.@:+-");
         }
         if (config.givesSecretsTo(EntityName.client(id))
                 && !call.sender().caps().managesKeys()) {
-            return Outcome.refused(
+            return CommandHandlerResult.refused(
                     Errno.EACCES, "auth ID: " + id + " would receive the secret options of other clients");
         }
         EntityAuth known = auth.find(EntityName.client(id));
         Bytes tenant = Bytes.of(call.string("tenant_id"));
         Bytes owner = records.latest(recordOf(call));
         if (known != null && owner == null && !call.flag("allow_existing_id")) {
-            return Outcome.refused(
+            return CommandHandlerResult.refused(
                     Errno.EPERM, "auth ID: " + id + " exists and not created by mgr plugin. Not allowed to modify");
         }
         if (known != null && owner != null && !owner.equals(tenant)) {
-            return Outcome.refused(Errno.EPERM, "auth ID: " + id + " is already in use");
+            return CommandHandlerResult.refused(Errno.EPERM, "auth ID: " + id + " is already in use");
         }
         CryptoKey key = known == null ? auth.newKey() : known.key();
         SortedMap<String, String> caps =
@@ -142,7 +143,7 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
         auth.put(EntityName.client(id), new EntityAuth(key, caps));
         records.put(recordOf(call), tenant);
         boolean shown = !tenant.isEmpty() && isForSubvolumesOnly(caps);
-        return Outcome.committed("", Bytes.of(shown ? key.toBase64() + "\n" : ""));
+        return CommandHandlerResult.committed("", Bytes.of(shown ? key.toBase64() + "\n" : ""));
     }
 
     /**
@@ -161,10 +162,10 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
                         .allMatch(g -> g.matches("allow rw? pool=[A-Za-z0-9_./-]+( namespace=[A-Za-z0-9_./-]+)?"));
     }
 
-    private Outcome deauthorize(CommandCall call, SubvolumeLocation place) {
+    private CommandHandlerResult deauthorize(CommandInvocation call, SubvolumeLocation place) {
         String id = call.string("auth_id");
         if (records.latest(recordOf(call)) == null) {
-            return Outcome.refused(Errno.ENOENT, "auth ID: " + id + " doesn't exist");
+            return CommandHandlerResult.refused(Errno.ENOENT, "auth ID: " + id + " doesn't exist");
         }
         EntityAuth known = auth.find(EntityName.client(id));
         SortedMap<String, String> left =
@@ -177,7 +178,7 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
         } else if (known != null) {
             auth.put(EntityName.client(id), new EntityAuth(known.key(), left));
         }
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
     /**
@@ -200,13 +201,13 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
         }
     }
 
-    private Outcome list(CommandCall call, SubvolumeLocation place) {
+    private CommandHandlerResult list(CommandInvocation call, SubvolumeLocation place) {
         List<Json> found = new ArrayList<>();
         auth.entities()
                 .forEach((name, key) -> LEVELS.stream()
                         .filter(level -> grants(key.caps(), "mds").stream()
                                 .anyMatch(grant -> level.equals(levelOf(grant, call.string("vol_name"), place))))
                         .forEach(level -> found.add(Json.object().put(name.id(), level))));
-        return CommandOutputs.indented(found);
+        return CommandOutputFormats.indented(found);
     }
 }

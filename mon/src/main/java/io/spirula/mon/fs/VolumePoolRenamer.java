@@ -1,7 +1,7 @@
 package io.spirula.mon.fs;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsMap;
@@ -18,12 +18,12 @@ public record VolumePoolRenamer(OsdmapService osdmap, MdsmapService mdsmap, Subv
      * Renames a volume's pools, and updates the pool names in the caps of its subvolumes' cephx keys. Must be called
      * while Paxos is writeable.
      */
-    public Outcome rename(CommandCall call) {
+    public CommandHandlerResult rename(CommandInvocation call) {
         String name = call.string("new_vol_name");
         FsMap map = mdsmap.pending();
         MdsMap fs = map.fileSystems().get(map.idOf(name));
         if (fs == null) {
-            return Outcome.refused(Errno.ENOENT, "FS '" + name + "' not found");
+            return CommandHandlerResult.refused(Errno.ENOENT, "FS '" + name + "' not found");
         }
         boolean hasOne = fs.dataPools().size() == 1;
         for (long id : hasOne ? List.of(fs.metadataPool(), fs.dataPools().getFirst()) : List.of(fs.metadataPool())) {
@@ -35,13 +35,13 @@ public record VolumePoolRenamer(OsdmapService osdmap, MdsmapService mdsmap, Subv
                 osdmap.change(inc -> inc.putPoolName(id, to));
                 keys.renamePool(name, from, to);
             } else if (!from.equals(to)) {
-                return Outcome.refused(
+                return CommandHandlerResult.refused(
                         Errno.EEXIST,
                         "Failed to rename " + (isData ? "data" : "metadata") + " pool '" + from + "' to '" + to
                                 + "'; pool '" + to + "' already exists");
             }
         }
-        return Outcome.output("FS volume '" + call.string("vol_name") + "' renamed to '" + name + "'"
+        return CommandHandlerResult.output("FS volume '" + call.string("vol_name") + "' renamed to '" + name + "'"
                 + (hasOne ? "" : ". But failed to rename data pools as more than one data pool was found."));
     }
 }

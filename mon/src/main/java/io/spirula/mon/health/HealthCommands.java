@@ -3,9 +3,9 @@ package io.spirula.mon.health;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.OptionType;
 import io.spirula.common.control.CommandCatalog;
@@ -28,7 +28,7 @@ public record HealthCommands(HealthService health, Clock clock) {
         commands.on("health unmute", this::unmute);
     }
 
-    private Outcome show(CommandCall call) {
+    private CommandHandlerResult show(CommandInvocation call) {
         boolean detail = call.string("detail", "").equals("detail");
         if (!call.format().equals("plain")) {
             return Json.answer(call, json(detail));
@@ -47,7 +47,7 @@ public record HealthCommands(HealthService health, Clock clock) {
                 check.detail().forEach(d -> out.append("    ").append(d).append('\n'));
             });
         }
-        return Outcome.output(out.toString());
+        return CommandHandlerResult.output(out.toString());
     }
 
     private String muted(HealthMute mute) {
@@ -74,7 +74,7 @@ public record HealthCommands(HealthService health, Clock clock) {
         return health.of(health.checks()).json(detail);
     }
 
-    private Outcome mute(CommandCall call) {
+    private CommandHandlerResult mute(CommandInvocation call) {
         String code = call.string("code");
         invalidIf(code.isEmpty(), "must specify an alert code to mute");
         Instant until = Instant.EPOCH;
@@ -84,7 +84,7 @@ public record HealthCommands(HealthService health, Clock clock) {
             try {
                 until = clock.now().plusSeconds(Long.parseLong(OptionType.SECS.normalized(ttl)));
             } catch (InvalidOptionValue e) {
-                return Outcome.refused(Errno.EINVAL, "invalid duration: " + ttl + " (" + e.text() + ")");
+                return CommandHandlerResult.refused(Errno.EINVAL, "invalid duration: " + ttl + " (" + e.text() + ")");
             }
         }
         HealthCheck check = health.checks().get(code);
@@ -93,11 +93,11 @@ public record HealthCommands(HealthService health, Clock clock) {
         health.mutes()
                 .mute(new HealthMute(
                         code, until, sticky, check == null ? "" : check.summary(), check == null ? 0 : check.count()));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome unmute(CommandCall call) {
+    private CommandHandlerResult unmute(CommandInvocation call) {
         health.mutes().unmute(call.string("code", ""));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.mon.health;
 
-import io.spirula.common.control.HealthWarnings;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.HealthWarningFactory;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.crush.CrushMap;
@@ -34,13 +34,13 @@ public final class UnplacedOsdHealthCheck {
                 .forEach(root -> reachable.addAll(crush.leaves(root.id())));
         crush.takes().forEach(taken -> reachable.addAll(crush.leaves(taken)));
         List<String> detail = new ArrayList<>();
-        for (int osd : OsdIds.existing(map, o -> map.isUp(o) && map.isIn(o) && !reachable.contains(o))) {
+        for (int osd : OsdIdParser.existing(map, o -> map.isUp(o) && map.isIn(o) && !reachable.contains(o))) {
             String location = crush.fullLocation(osd).reversed().stream()
                     .map(l -> l.type() + "=" + l.name())
                     .collect(Collectors.joining(","));
             detail.add("osd." + osd + (location.isEmpty() ? " is not in the CRUSH tree" : " is in " + location));
         }
         String summary = detail.size() + " OSDs are up but below no root of the CRUSH tree, and get no data";
-        HealthWarnings.ifAny(checks, "OSD_NOT_PLACED", summary, detail);
+        HealthWarningFactory.ifAny(checks, "OSD_NOT_PLACED", summary, detail);
     }
 }

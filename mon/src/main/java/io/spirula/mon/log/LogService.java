@@ -4,7 +4,7 @@ import static io.spirula.common.config.MonConf.MON_MAX_LOG_ENTRIES_PER_EVENT;
 import static io.spirula.common.config.MonConf.MON_MAX_LOG_EPOCHS;
 
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -252,7 +252,7 @@ public final class LogService extends PaxosService implements ClusterLog {
     }
 
     /** Adds an entry of an administrator ({@code ceph log}). */
-    public void addClientEntry(CommandCall.Caller who, String text) {
+    public void addClientEntry(CommandInvocation.Caller who, String text) {
         add(new LogEntry(
                 who.name(), who.id(), who.addrs(), clock.now(), 0, LogEntry.Level.INFO, text, LogEntry.CLUSTER));
     }

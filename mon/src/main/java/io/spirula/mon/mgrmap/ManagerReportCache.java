@@ -29,7 +29,7 @@ public final class ManagerReportCache {
 
     /** Asks the manager for a report. */
     @FunctionalInterface
-    public interface Source {
+    public interface ReportRequester {
         /**
          * Asks the manager for a report.
          *
@@ -40,7 +40,7 @@ public final class ManagerReportCache {
     }
 
     private final Reactor reactor;
-    private final Source source;
+    private final ReportRequester source;
     private final Consumer<PgId> created;
     private final SingleTaskTimer deadline;
     private ManagerReport latest = ManagerReport.EMPTY;
@@ -64,7 +64,7 @@ public final class ManagerReportCache {
      * @param created is called for each PG that an OSD has reported as active, which means that its creation is
      *     complete
      */
-    public ManagerReportCache(Reactor reactor, Source source, Consumer<PgId> created) {
+    public ManagerReportCache(Reactor reactor, ReportRequester source, Consumer<PgId> created) {
         this.reactor = reactor;
         this.source = source;
         this.created = created;

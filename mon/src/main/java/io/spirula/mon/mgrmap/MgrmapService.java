@@ -1,6 +1,6 @@
 package io.spirula.mon.mgrmap;
 
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.CephRelease;
@@ -86,18 +86,18 @@ public final class MgrmapService extends PaxosService {
 
     /** Returns the modules that are always enabled, by release of the manager. */
     private static NavigableMap<Integer, NavigableSet<String>> alwaysOn() {
-        TreeSet<String> nautilus = new TreeSet<>(ManagerModules.ALWAYS_ON);
+        TreeSet<String> nautilus = new TreeSet<>(MgrModuleNames.ALWAYS_ON);
         nautilus.removeAll(List.of("orchestrator", "pg_autoscaler", "telemetry"));
         nautilus.add("orchestrator_cli");
         return new TreeMap<>(Map.of(
                 CephRelease.NAUTILUS.number(), nautilus,
-                CephRelease.OCTOPUS.number(), new TreeSet<>(ManagerModules.ALWAYS_ON),
-                CephRelease.PACIFIC.number(), new TreeSet<>(ManagerModules.ALWAYS_ON)));
+                CephRelease.OCTOPUS.number(), new TreeSet<>(MgrModuleNames.ALWAYS_ON),
+                CephRelease.PACIFIC.number(), new TreeSet<>(MgrModuleNames.ALWAYS_ON)));
     }
 
     /** Publishes the address of the active manager. */
     public void activate(String name, long gid, EntityAddrs addrs, long features) {
-        List<MgrModule> modules = Stream.concat(ManagerModules.ALWAYS_ON.stream(), ManagerModules.OPTIONAL.stream())
+        List<MgrModule> modules = Stream.concat(MgrModuleNames.ALWAYS_ON.stream(), MgrModuleNames.OPTIONAL.stream())
                 .sorted()
                 .map(m -> new MgrModule(m, true, "", Collections.emptyNavigableMap()))
                 .toList();

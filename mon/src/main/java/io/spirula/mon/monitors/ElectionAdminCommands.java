@@ -1,9 +1,9 @@
 package io.spirula.mon.monitors;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.mon.election.ConnectivityScoreStore;
 import io.spirula.mon.quorum.QuorumMembership;
@@ -21,23 +21,23 @@ public record ElectionAdminCommands(ConnectivityScoreStore connectivity, QuorumM
         table.add("quorum exit", "force monitor out of the quorum", "mon", "rw", this::exit);
     }
 
-    private Outcome dump(CommandCall call) {
+    private CommandHandlerResult dump(CommandInvocation call) {
         return Json.answer(
                 call, ClusterMapJson.dumped(f -> connectivity.tracker().dump(f, connectivity.persistInterval())));
     }
 
-    private Outcome reset(CommandCall call) {
+    private CommandHandlerResult reset(CommandInvocation call) {
         connectivity.forget();
-        return Outcome.text("");
+        return CommandHandlerResult.text("");
     }
 
-    private Outcome enter(CommandCall call) {
+    private CommandHandlerResult enter(CommandInvocation call) {
         membership.enterQuorum();
-        return Outcome.output("started responding to quorum, initiated new election\n");
+        return CommandHandlerResult.output("started responding to quorum, initiated new election\n");
     }
 
-    private Outcome exit(CommandCall call) {
+    private CommandHandlerResult exit(CommandInvocation call) {
         membership.exitQuorum();
-        return Outcome.output("stopped responding to quorum, initiated new election\n");
+        return CommandHandlerResult.output("stopped responding to quorum, initiated new election\n");
     }
 }

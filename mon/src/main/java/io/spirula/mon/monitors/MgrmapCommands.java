@@ -4,13 +4,13 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.ManagerModules;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
@@ -40,7 +40,8 @@ public record MgrmapCommands(
         commands.on("mgr module enable", this::enable);
         commands.on("mgr module disable", this::disable);
         commands.json("mgr module ls", this::mgrModules);
-        commands.json("mgr services", c -> CommandOutputs.object(mgrmap.map().services()));
+        commands.json(
+                "mgr services", c -> CommandOutputFormats.object(mgrmap.map().services()));
         commands.json("mgr metadata", this::mgrMetadata);
         commands.json(
                 "mgr count-metadata", c -> DaemonMetadata.count(processes().values(), c.string("property")));
@@ -51,7 +52,7 @@ public record MgrmapCommands(
         return new ManagerRoster(monmap, mgrmap, quorum).metadata(metadata);
     }
 
-    private Object mgrStat(CommandCall call) {
+    private Object mgrStat(CommandInvocation call) {
         MgrMap map = new ManagerRoster(monmap, mgrmap, quorum).map();
         return Json.object()
                 .put("epoch", map.epoch())
@@ -60,7 +61,7 @@ public record MgrmapCommands(
                 .put("num_standby", map.standbys().size());
     }
 
-    private Outcome mgrDump(CommandCall call) {
+    private CommandHandlerResult mgrDump(CommandInvocation call) {
         long epoch = call.integer("epoch", 0);
         MgrMap map = epoch != 0 ? mgrmap.mapOf(epoch) : new ManagerRoster(monmap, mgrmap, quorum).map();
         return Json.answer(call, ClusterMapJson.dumped(orMissing(map, "there is no map for epoch " + epoch)::dump));
@@ -70,58 +71,58 @@ public record MgrmapCommands(
      * Handles {@code mgr fail}. No failover is possible, because the active manager always runs in the leading
      * monitor's process. The same manager is only activated again.
      */
-    private Outcome mgrFail(CommandCall call) {
+    private CommandHandlerResult mgrFail(CommandInvocation call) {
         MgrMap map = new ManagerRoster(monmap, mgrmap, quorum).map();
         String who = call.string("who", map.activeName());
         if (map.standbys().values().stream()
                 .anyMatch(s -> who.equals(s.name()) || who.equals(Long.toString(s.gid())))) {
-            return Outcome.text(
+            return CommandHandlerResult.text(
                     "no effect in Spirula: mgr." + who + " is a standby while its monitor is in the quorum");
         }
         if (!who.equals(map.activeName()) && !who.equals(Long.toString(map.activeGid()))) {
-            return Outcome.text("Daemon not found '" + who + "', already failed?");
+            return CommandHandlerResult.text("Daemon not found '" + who + "', already failed?");
         }
         mgrmap.reactivate();
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome enable(CommandCall call) {
+    private CommandHandlerResult enable(CommandInvocation call) {
         String module = module(call);
         MgrMap map = mgrmap.map();
-        if (ManagerModules.ALWAYS_ON.contains(module)) {
-            return Outcome.text("module '" + module + "' is already enabled (always-on)");
+        if (MgrModuleNames.ALWAYS_ON.contains(module)) {
+            return CommandHandlerResult.text("module '" + module + "' is already enabled (always-on)");
         }
         if (map.modules().contains(module)) {
-            return Outcome.text("module '" + module + "' is already enabled");
+            return CommandHandlerResult.text("module '" + module + "' is already enabled");
         }
         boolean force = call.string("force").equals("--force");
         refuseIf(
-                !ManagerModules.OPTIONAL.contains(module) && !force,
+                !MgrModuleNames.OPTIONAL.contains(module) && !force,
                 Errno.ENOENT,
                 "all mgr daemons do not support module '" + module + "', pass --force to force enablement");
         mgrmap.enable(module, true);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome disable(CommandCall call) {
+    private CommandHandlerResult disable(CommandInvocation call) {
         String module = module(call);
-        invalidIf(ManagerModules.ALWAYS_ON.contains(module), "module '" + module + "' cannot be disabled (always-on)");
+        invalidIf(MgrModuleNames.ALWAYS_ON.contains(module), "module '" + module + "' cannot be disabled (always-on)");
         if (!mgrmap.map().modules().contains(module)) {
-            return Outcome.text("module '" + module + "' is already disabled");
+            return CommandHandlerResult.text("module '" + module + "' is already disabled");
         }
         mgrmap.enable(module, false);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private static String module(CommandCall call) {
+    private static String module(CommandInvocation call) {
         String module = call.string("module");
         invalidIf(module.isEmpty(), "a module has a name");
         return module;
     }
 
-    private Object mgrModules(CommandCall call) {
+    private Object mgrModules(CommandInvocation call) {
         Set<String> enabled = mgrmap.map().modules();
-        List<Json> disabled = ManagerModules.OPTIONAL.stream()
+        List<Json> disabled = MgrModuleNames.OPTIONAL.stream()
                 .filter(m -> !enabled.contains(m))
                 .map(m -> Json.object()
                         .put("name", m)
@@ -130,12 +131,12 @@ public record MgrmapCommands(
                         .put("module_options", Json.object()))
                 .toList();
         return Json.object()
-                .put("always_on_modules", ManagerModules.ALWAYS_ON)
+                .put("always_on_modules", MgrModuleNames.ALWAYS_ON)
                 .put("enabled_modules", enabled)
                 .put("disabled_modules", disabled);
     }
 
-    private Object mgrMetadata(CommandCall call) {
+    private Object mgrMetadata(CommandInvocation call) {
         Map<String, Map<String, String>> all = processes();
         String who = call.string("who");
         return who.isEmpty()
@@ -153,6 +154,6 @@ public record MgrmapCommands(
                 : monitors.monitor(monitors.ranks().indexOf(name)).addrs().front();
         all.put("addr", addr.host());
         all.put("addrs", addr.host() + ":0/" + Integer.toUnsignedString(addr.nonce()));
-        return Json.object().put("name", name).putAll(CommandOutputs.object(all));
+        return Json.object().put("name", name).putAll(CommandOutputFormats.object(all));
     }
 }

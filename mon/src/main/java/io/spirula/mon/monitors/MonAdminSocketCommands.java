@@ -1,10 +1,10 @@
 package io.spirula.mon.monitors;
 
 import io.spirula.common.admin.AdminCommands;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.maps.OsdMap;
@@ -89,19 +89,20 @@ public final class MonAdminSocketCommands {
                 "show heap usage info (available only if compiled with tcmalloc)",
                 "mon",
                 "rw",
-                c -> Outcome.refused(Errno.EOPNOTSUPP, "could not issue heap profiler command -- not using tcmalloc!"));
+                c -> CommandHandlerResult.refused(
+                        Errno.EOPNOTSUPP, "could not issue heap profiler command -- not using tcmalloc!"));
     }
 
     private void borrow(CommandTable table, String name, String help) {
         table.add(name, help, "mon", "r", c -> {
             CommandTable.Command command = cluster.find(c);
             return command == null
-                    ? Outcome.refused(Errno.EINVAL, "command not known")
+                    ? CommandHandlerResult.refused(Errno.EINVAL, "command not known")
                     : command.handler().handle(c);
         });
     }
 
-    private Outcome sessions(CommandCall call) {
+    private CommandHandlerResult sessions(CommandInvocation call) {
         return Json.answer(call, Json.list(sessions.all(), MonAdminSocketCommands::session));
     }
 

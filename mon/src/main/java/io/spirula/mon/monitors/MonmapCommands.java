@@ -4,14 +4,14 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orInvalid;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHostParser;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
@@ -67,30 +67,30 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
         MonInfo info = map().monitors().get(monitor);
         Map<String, String> all = new TreeMap<>(metadata(monitor));
         if (info != null && !all.isEmpty()) {
-            all.put("addrs", "[" + CommandOutputs.joined(info.addrs().list()) + "]");
+            all.put("addrs", "[" + CommandOutputFormats.joined(info.addrs().list()) + "]");
         }
-        return CommandOutputs.object(all);
+        return CommandOutputFormats.object(all);
     }
 
     private Json namedMetadata(String monitor) {
         return Json.object().put("name", monitor).putAll(metadataJson(monitor));
     }
 
-    private Outcome metadata(CommandCall call) {
+    private CommandHandlerResult metadata(CommandInvocation call) {
         if (!call.has("id")) {
             return Json.answer(call, Json.list(map().ranks(), this::namedMetadata));
         }
         String id = call.string("id").replaceFirst("^mon\\.", "");
         return map().rank(id) < 0
-                ? Outcome.refused(Errno.ENOENT, "requested mon not found")
+                ? CommandHandlerResult.refused(Errno.ENOENT, "requested mon not found")
                 : Json.answer(call, metadataJson(id));
     }
 
-    private Outcome dump(CommandCall call) {
+    private CommandHandlerResult dump(CommandInvocation call) {
         MonMap map = map(call);
         String text = "dumped monmap epoch " + map.epoch();
         if (call.format().equals("plain")) {
-            return Outcome.output(map.print()).withText(text);
+            return CommandHandlerResult.output(map.print()).withText(text);
         }
         Object json = ClusterMapJson.dumped(f -> {
             map.dumpWithNewerMembers(f);
@@ -99,13 +99,13 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
         return Json.answer(call, json).withText(text);
     }
 
-    private Outcome getMap(CommandCall call) {
+    private CommandHandlerResult getMap(CommandInvocation call) {
         MonMap map = map(call);
-        return Outcome.output(map.encoded()).withText("got monmap epoch " + map.epoch());
+        return CommandHandlerResult.output(map.encoded()).withText("got monmap epoch " + map.epoch());
     }
 
     /** Returns the map of the epoch that a command names, or the newest. */
-    private MonMap map(CommandCall call) {
+    private MonMap map(CommandInvocation call) {
         long epoch = ClusterMapJson.epoch(call, 0);
         return epoch > 0 ? orMissing(monmap.mapOf(epoch), "there is no map for epoch " + epoch) : map();
     }
@@ -129,35 +129,36 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
         return EntityAddrs.of(msgr2.port() == 0 ? msgr2.withPort(MSGR2_PORT) : msgr2);
     }
 
-    private Outcome add(CommandCall call) {
+    private CommandHandlerResult add(CommandInvocation call) {
         MonMap map = monmap.pendingMap();
         String name = call.string("name");
         EntityAddrs addrs = addrs(call.string("addr"));
         EntityAddrs known = map.addrs(name);
         if (known != null && known.equals(addrs)) {
-            return Outcome.text("mon." + name + " at " + addrs + " already exists");
+            return CommandHandlerResult.text("mon." + name + " at " + addrs + " already exists");
         }
         int rank = map.rank(addrs);
         if (known != null || rank >= 0) {
             String who = known != null ? name : map.ranks().get(rank);
-            return Outcome.refused(Errno.EEXIST, "mon." + who + " already exists at address " + map.addrs(who));
+            return CommandHandlerResult.refused(
+                    Errno.EEXIST, "mon." + who + " already exists at address " + map.addrs(who));
         }
         MonInfo added = MonInfo.of(name, addrs);
         if (call.has("location")) {
             added = added.withLocation(MonmapSettingCommands.location(call, "location"));
         }
         monmap.change(map.with(added));
-        return Outcome.committed("adding mon." + name + " at " + addrs);
+        return CommandHandlerResult.committed("adding mon." + name + " at " + addrs);
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         MonMap map = monmap.pendingMap();
         String name = call.string("name");
         if (map.rank(name) < 0) {
-            return Outcome.text("mon." + name + " does not exist or has already been removed");
+            return CommandHandlerResult.text("mon." + name + " does not exist or has already been removed");
         }
         invalidIf(map.size() == 1, "error: refusing removal of last monitor " + name);
         monmap.change(map.without(name));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

@@ -4,9 +4,9 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
@@ -39,7 +39,7 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
         commands.on("mon set-addrs", this::addrs);
         commands.on("mon set_location", c -> change(c, m -> m.withLocation(location(c, "args"))));
         // Spirula's monitors always use msgr2, so there is nothing to do.
-        commands.on("mon enable-msgr2", c -> Outcome.text(""));
+        commands.on("mon enable-msgr2", c -> CommandHandlerResult.text(""));
         commands.on("mon set election_strategy", this::strategy);
         commands.on("mon add disallowed_leader", c -> disallow(c.string("name"), true));
         commands.on("mon rm disallowed_leader", c -> disallow(c.string("name"), false));
@@ -47,18 +47,19 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
         commands.on("mon enable_stretch_mode", this::beginStretching);
     }
 
-    private Outcome beginStretching(CommandCall call) {
+    private CommandHandlerResult beginStretching(CommandInvocation call) {
         call.require("tiebreaker_mon", "new_crush_rule", "dividing_bucket");
         for (String argument : List.of("tiebreaker_mon", "dividing_bucket")) {
             call.string(argument);
         }
         int rule = osdmap.map().crushMap().ruleId(call.string("new_crush_rule"));
         return rule < 0
-                ? Outcome.refused(Errno.ENOENT, "unrecognized crush rule " + -Errno.ENOENT)
-                : Outcome.refused(Errno.EINVAL, "Monitors must use the connectivity strategy to enable stretch mode");
+                ? CommandHandlerResult.refused(Errno.ENOENT, "unrecognized crush rule " + -Errno.ENOENT)
+                : CommandHandlerResult.refused(
+                        Errno.EINVAL, "Monitors must use the connectivity strategy to enable stretch mode");
     }
 
-    private Outcome features(CommandCall call) {
+    private CommandHandlerResult features(CommandInvocation call) {
         boolean plain = call.format().equals("plain");
         boolean values = call.string("with_value").equals("--with-value");
         List<String> all = LongStream.range(0, MonMap.FEATURE_NAMES.size())
@@ -76,7 +77,7 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
                             .put("monmap", here));
         }
         String list = "[" + String.join(",", all) + "]";
-        return Outcome.output("all features\n\tsupported: " + list + "\n\tpersistent: " + list
+        return CommandHandlerResult.output("all features\n\tsupported: " + list + "\n\tpersistent: " + list
                 + "\non current monmap (epoch " + monmap.map().epoch() + ")\n\tpersistent: " + list
                 + "\n\trequired: " + list + "\n");
     }
@@ -85,21 +86,21 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
      * Handles {@code mon feature set}. It only checks the arguments, because Spirula's monitor map always has all known
      * features set.
      */
-    private Outcome setFeature(CommandCall call) {
+    private CommandHandlerResult setFeature(CommandInvocation call) {
         call.require("feature_name");
         String feature = call.string("feature_name");
         refuseIf(!MonMap.FEATURE_NAMES.contains(feature), Errno.ENOENT, "unknown feature '" + feature + "'");
         String shown = "feature 'mon_feature_t([" + feature + "])'";
         return call.flag("yes_i_really_mean_it")
-                ? Outcome.text("setting " + shown)
-                : Outcome.refused(
+                ? CommandHandlerResult.text("setting " + shown)
+                : CommandHandlerResult.refused(
                         Errno.EPERM,
                         "please specify '--yes-i-really-mean-it' if you really, **really** want to set " + shown
                                 + " in the monmap.");
     }
 
     /** Parses a location of words such as {@code rack=one}. */
-    static NavigableMap<String, String> location(CommandCall call, String argument) {
+    static NavigableMap<String, String> location(CommandInvocation call, String argument) {
         TreeMap<String, String> location = new TreeMap<>();
         for (String word : call.strings(argument)) {
             int equals = word.indexOf('=');
@@ -118,21 +119,21 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
         return orMissing(map.monitors().get(name), "mon." + name + " does not exist");
     }
 
-    private Outcome change(CommandCall call, UnaryOperator<MonInfo> how) {
+    private CommandHandlerResult change(CommandInvocation call, UnaryOperator<MonInfo> how) {
         call.require("name");
         MonMap map = monmap.pendingMap();
         MonInfo before = known(map, call.string("name"));
         MonInfo after = how.apply(before);
-        return after.equals(before) ? Outcome.text("") : commit(map.replacing(after));
+        return after.equals(before) ? CommandHandlerResult.text("") : commit(map.replacing(after));
     }
 
-    private Outcome weight(CommandCall call) {
+    private CommandHandlerResult weight(CommandInvocation call) {
         call.require("name", "weight");
         long weight = call.integer("weight", 0);
         return change(call, m -> m.withWeight((int) weight));
     }
 
-    private Outcome addrs(CommandCall call) {
+    private CommandHandlerResult addrs(CommandInvocation call) {
         call.require("name", "addrs");
         MonMap map = monmap.pendingMap();
         String name = call.string("name");
@@ -143,13 +144,13 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
         EntityAddrs addrs = parsed.get(0);
         int other = map.rank(addrs);
         if (other >= 0 && !map.ranks().get(other).equals(name)) {
-            return Outcome.refused(
+            return CommandHandlerResult.refused(
                     Errno.EEXIST, "mon." + map.ranks().get(other) + " already exists at address " + addrs);
         }
         return change(call, m -> m.withAddrs(addrs));
     }
 
-    private Outcome rank(CommandCall call) {
+    private CommandHandlerResult rank(CommandInvocation call) {
         call.require("name", "rank");
         MonMap map = monmap.pendingMap();
         String name = call.string("name");
@@ -158,33 +159,34 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
         List<String> ranks = new ArrayList<>(map.ranks());
         ranks.remove(name);
         ranks.add(Math.clamp(rank, 0, ranks.size()), name);
-        return ranks.equals(map.ranks()) ? Outcome.text("") : commit(map.withRanks(ranks));
+        return ranks.equals(map.ranks()) ? CommandHandlerResult.text("") : commit(map.withRanks(ranks));
     }
 
-    private Outcome strategy(CommandCall call) {
+    private CommandHandlerResult strategy(CommandInvocation call) {
         int strategy = STRATEGIES.indexOf(call.string("strategy"));
         invalidIf(strategy <= 0, "");
         MonMap map = monmap.pendingMap();
         return strategy == map.strategy()
-                ? Outcome.text("")
+                ? CommandHandlerResult.text("")
                 : commit(map.withElections(strategy, map.disallowedLeaders()));
     }
 
-    private Outcome disallow(String name, boolean disallowed) {
+    private CommandHandlerResult disallow(String name, boolean disallowed) {
         MonMap map = monmap.pendingMap();
         invalidIf(map.strategy() == MonMap.CLASSIC, "You cannot disallow monitors in your current election mode");
         known(map, name);
         NavigableSet<String> names = new TreeSet<>(map.disallowedLeaders());
         boolean changed = disallowed ? names.add(name) : names.remove(name);
         if (!changed) {
-            return Outcome.text("mon." + name + (disallowed ? " is already disallowed" : " is already allowed"));
+            return CommandHandlerResult.text(
+                    "mon." + name + (disallowed ? " is already disallowed" : " is already allowed"));
         }
         invalidIf(names.size() >= map.size(), "mon." + name + " is the only remaining allowed leader!");
         return commit(map.withElections(map.strategy(), Collections.unmodifiableNavigableSet(names)));
     }
 
-    private Outcome commit(MonMap changed) {
+    private CommandHandlerResult commit(MonMap changed) {
         monmap.change(changed);
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

@@ -1,11 +1,11 @@
 package io.spirula.mon.monitors;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.Errno;
@@ -29,7 +29,7 @@ public record QuorumCommands(
         MonmapService monmap,
         MonSessionMap sessions,
         Supplier<QuorumStatus> quorum,
-        Supplier<TimeCheck.Status> clocks) {
+        Supplier<TimeCheck.SkewsAndLatencies> clocks) {
     private static final String FEATURES = "4540138314316775423";
     private static final String REQUIRED = "2449958747317026820";
 
@@ -42,8 +42,8 @@ public record QuorumCommands(
         commands.on(
                 "mon ok-to-add-offline",
                 c -> isQuorum(members().size(), map().size() + 1)
-                        ? Outcome.text("adding another mon that is not yet online will not break quorum")
-                        : Outcome.refused(
+                        ? CommandHandlerResult.text("adding another mon that is not yet online will not break quorum")
+                        : CommandHandlerResult.refused(
                                 Errno.EBUSY, "adding a monitor may break quorum (until that monitor starts)"));
         commands.on("mon ok-to-rm", this::okToRemove);
     }
@@ -83,7 +83,7 @@ public record QuorumCommands(
             MonmapService monmap,
             MonSessionMap sessions,
             Supplier<QuorumStatus> quorum,
-            Supplier<TimeCheck.Status> clocks) {
+            Supplier<TimeCheck.SkewsAndLatencies> clocks) {
         MonMap map = monmap.map();
         QuorumStatus status = quorum.get();
         List<String> out = new ArrayList<>(map.ranks());
@@ -93,8 +93,8 @@ public record QuorumCommands(
                 + (out.isEmpty() ? "" : ", out of quorum: " + String.join(", ", out));
     }
 
-    private Object timeSync(CommandCall call) {
-        TimeCheck.Status status = this.clocks.get();
+    private Object timeSync(CommandInvocation call) {
+        TimeCheck.SkewsAndLatencies status = this.clocks.get();
         Json all = Json.object();
         Json clocks = Json.object();
         status.skews().forEach((rank, skew) -> {
@@ -123,7 +123,7 @@ public record QuorumCommands(
         return all;
     }
 
-    private Outcome quorumStatus(CommandCall call) {
+    private CommandHandlerResult quorumStatus(CommandInvocation call) {
         QuorumStatus status = quorum.get();
         MonMap map = map();
         Json json = Json.object()
@@ -134,7 +134,7 @@ public record QuorumCommands(
                 .put("quorum_age", status.age().toSeconds())
                 .put("features", Json.object().put("quorum_con", FEATURES).put("quorum_mon", MonMap.FEATURE_NAMES))
                 .put("monmap", ClusterMapJson.dumped(map::dumpWithNewerMembers));
-        return CommandOutputs.of(call, () -> Json.render(json, "json").utf8() + "\n", () -> json);
+        return CommandOutputFormats.of(call, () -> Json.render(json, "json").utf8() + "\n", () -> json);
     }
 
     /** Returns the answer to {@code mon_status}. */
@@ -162,16 +162,16 @@ public record QuorumCommands(
                 .put("stretch_mode", map().stretchMode());
     }
 
-    private Outcome stat(CommandCall call) {
+    private CommandHandlerResult stat(CommandInvocation call) {
         MonMap map = map();
         QuorumStatus status = quorum.get();
         if (call.format().equals("plain")) {
-            String mons = CommandOutputs.joined(Json.list(
+            String mons = CommandOutputFormats.joined(Json.list(
                     map.monitors().entrySet(),
                     e -> e.getKey() + "=" + e.getValue().addrs()));
-            return Outcome.output("e" + map.epoch() + ": " + map.size() + " mons at {" + mons
+            return CommandHandlerResult.output("e" + map.epoch() + ": " + map.size() + " mons at {" + mons
                     + "} removed_ranks: {}, election epoch " + status.electionEpoch() + ", leader " + status.leader()
-                    + " " + leader(map, status) + ", quorum " + CommandOutputs.joined(status.quorum()) + " "
+                    + " " + leader(map, status) + ", quorum " + CommandOutputFormats.joined(status.quorum()) + " "
                     + String.join(",", names(map, status.quorum())) + "\n");
         }
         List<Object> members = Json.list(
@@ -186,31 +186,32 @@ public record QuorumCommands(
         return Json.answer(call, json);
     }
 
-    private Outcome okToStop(CommandCall call) {
+    private CommandHandlerResult okToStop(CommandInvocation call) {
         call.require("ids");
         List<String> ids = call.strings("ids");
         List<String> left = names(map(), members());
         left.removeAll(ids);
         String of = "[" + String.join(",", new TreeSet<>(ids)) + "]";
         return isQuorum(left.size(), map().size())
-                ? Outcome.text("quorum should be preserved (" + String.join(",", left) + ") after stopping " + of)
-                : Outcome.refused(
+                ? CommandHandlerResult.text(
+                        "quorum should be preserved (" + String.join(",", left) + ") after stopping " + of)
+                : CommandHandlerResult.refused(
                         Errno.EBUSY,
                         "not enough monitors would be available (" + String.join(",", left) + ") after stopping mons "
                                 + of);
     }
 
-    private Outcome okToRemove(CommandCall call) {
+    private CommandHandlerResult okToRemove(CommandInvocation call) {
         call.require("id");
         String id = call.string("id");
         if (map().rank(id) < 0) {
-            return Outcome.text("mon." + id + " does not exist");
+            return CommandHandlerResult.text("mon." + id + " does not exist");
         }
         List<String> left = names(map(), members());
         left.remove(id);
         int total = map().size() - 1;
         return isQuorum(left.size(), total)
-                ? Outcome.text("safe to remove mon." + id)
-                : Outcome.refused(Errno.EBUSY, "removing mon." + id + " would break quorum");
+                ? CommandHandlerResult.text("safe to remove mon." + id)
+                : CommandHandlerResult.refused(Errno.EBUSY, "removing mon." + id + " would break quorum");
     }
 }

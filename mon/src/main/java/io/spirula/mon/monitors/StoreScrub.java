@@ -1,6 +1,6 @@
 package io.spirula.mon.monitors;
 
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.Errno;
@@ -41,16 +41,16 @@ public final class StoreScrub {
         commands.on("mon scrub", c -> begin());
     }
 
-    Outcome begin() {
+    CommandHandlerResult begin() {
         if (running) {
-            return Outcome.refused(Errno.EBUSY, "a scrub is already in progress");
+            return CommandHandlerResult.refused(Errno.EBUSY, "a scrub is already in progress");
         }
         running = true;
         keys.clear();
         nextPrefix = "";
         nextKey = "";
         reactor.execute(this::step);
-        return Outcome.text("");
+        return CommandHandlerResult.text("");
     }
 
     private void step() {

@@ -3,11 +3,11 @@ package io.spirula.mon.osd;
 import static io.spirula.common.config.MonConf.MON_OSD_BLOCKLIST_DEFAULT_EXPIRE;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
-import io.spirula.common.auth.caps.BlocklistAddress;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.auth.caps.BlocklistAddressParser;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.TimestampFormat;
@@ -61,7 +61,7 @@ public final class BlocklistCommands {
 
     private static EntityAddr address(String text) {
         try {
-            return BlocklistAddress.parse(text);
+            return BlocklistAddressParser.parse(text);
         } catch (IllegalArgumentException e) {
             throw new CommandException(Errno.EINVAL, "unable to parse address " + text);
         }
@@ -81,7 +81,7 @@ public final class BlocklistCommands {
         return network.withKind(EntityAddr.Kind.CIDR);
     }
 
-    private Outcome change(CommandCall call, String op) {
+    private CommandHandlerResult change(CommandInvocation call, String op) {
         boolean range = call.has("range");
         EntityAddr named = address(call.string("addr"));
         EntityAddr addr = range ? network(named, call.string("addr")) : named;
@@ -100,17 +100,17 @@ public final class BlocklistCommands {
             Instant until = before.isAfter(wanted) && !call.sender().caps().allows("osd", "w") ? before : wanted;
             osdmap.change(range ? inc -> inc.blockRange(addr, until) : inc -> inc.block(addr, until));
             osdmap.blocklistExpiryTimes().set(addr, until);
-            return Outcome.committed("blocklisting " + shown + " until " + TimestampFormat.iso(until) + " ("
-                    + Json.number(seconds, 6) + " sec)");
+            return CommandHandlerResult.committed("blocklisting " + shown + " until " + TimestampFormat.iso(until)
+                    + " (" + Json.number(seconds, 6) + " sec)");
         }
         if (!(range ? map.rangeBlocklist() : map.blocklist()).containsKey(addr)) {
-            return Outcome.text(shown + " isn't blocklisted");
+            return CommandHandlerResult.text(shown + " isn't blocklisted");
         }
         osdmap.change(range ? inc -> inc.unblockRange(addr) : inc -> inc.unblock(addr));
-        return Outcome.committed("un-blocklisting " + shown);
+        return CommandHandlerResult.committed("un-blocklisting " + shown);
     }
 
-    private Outcome list(CommandCall call) {
+    private CommandHandlerResult list(CommandInvocation call) {
         OsdMap map = osdmap.map();
         String summary =
                 "listed " + (map.blocklist().size() + map.rangeBlocklist().size()) + " entries";
@@ -118,12 +118,13 @@ public final class BlocklistCommands {
             // Pacific prints two JSON lists one after the other: single clients, then networks.
             Bytes clients = Json.render(json("addr", map.blocklist()), call.format());
             Bytes networks = Json.render(json("range", map.rangeBlocklist()), call.format());
-            return Outcome.output(Bytes.concat(List.of(clients, networks))).withText(summary);
+            return CommandHandlerResult.output(Bytes.concat(List.of(clients, networks)))
+                    .withText(summary);
         }
         StringBuilder out = new StringBuilder();
         text("", map.blocklist(), out);
         text("cidr:", map.rangeBlocklist(), out);
-        return Outcome.output(out.toString()).withText(summary);
+        return CommandHandlerResult.output(out.toString()).withText(summary);
     }
 
     private void text(String kind, Map<EntityAddr, Instant> entries, StringBuilder out) {
@@ -140,12 +141,12 @@ public final class BlocklistCommands {
         return TimestampFormat.iso(osdmap.blocklistExpiryTimes().of(addr, mapped));
     }
 
-    private Outcome clear(CommandCall call) {
+    private CommandHandlerResult clear(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         osdmap.change(inc -> {
             map.blocklist().keySet().forEach(inc::unblock);
             map.rangeBlocklist().keySet().forEach(inc::unblockRange);
         });
-        return Outcome.committed(" removed all blocklist entries");
+        return CommandHandlerResult.committed(" removed all blocklist entries");
     }
 }

@@ -4,10 +4,11 @@ import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.auth.caps.OsdCaps;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.mgrlink.MgrModuleIdentity;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
@@ -39,9 +40,9 @@ final class BlocklistFencingPolicy {
      * command's input, and gets only the rights and the quota of that namespace.
      */
     private record Sender(EntityName key, String pool, String namespace) {
-        static Sender of(CommandCall call) {
+        static Sender of(CommandInvocation call) {
             EntityName key = call.sender().name();
-            if (!key.equals(ModuleClient.RBD.entity())) {
+            if (!key.equals(MgrModuleIdentity.RBD.entity())) {
                 return new Sender(key, "", "");
             }
             String[] place = call.input().utf8().split("/", 2);
@@ -49,10 +50,10 @@ final class BlocklistFencingPolicy {
             return new Sender(key, place[0], place[1]);
         }
 
-        boolean actsIn(long id, OsdCaps.ObjectScope part) {
+        boolean actsIn(long id, OsdCaps.NamespaceAndPrefix part) {
             return pool.isEmpty()
                     || pool.equals(Long.toString(id))
-                            && part.contains(new OsdCaps.ObjectScope(namespace, part.prefix()));
+                            && part.contains(new OsdCaps.NamespaceAndPrefix(namespace, part.prefix()));
         }
     }
 
@@ -77,7 +78,7 @@ final class BlocklistFencingPolicy {
      *
      * @throws CommandException if the sender may not blocklist the address, or has too many entries
      */
-    void admit(CommandCall call, EntityAddr addr, double seconds, OsdMap map) {
+    void admit(CommandInvocation call, EntityAddr addr, double seconds, OsdMap map) {
         Sender sender = Sender.of(call);
         refuseIf(addr.port() != 0, Errno.EACCES, "access denied: an address with a port is a daemon's");
         refuseIf(
@@ -131,7 +132,7 @@ final class BlocklistFencingPolicy {
         for (Map.Entry<Long, PgPool> pool : map.pools().entrySet()) {
             String name = map.poolName(pool.getKey());
             var tags = pool.getValue().applications();
-            for (OsdCaps.ObjectScope part : other.writableScopes(name, tags)) {
+            for (OsdCaps.NamespaceAndPrefix part : other.writableScopes(name, tags)) {
                 if (sender.actsIn(pool.getKey(), part)
                         && own.writableScopes(name, tags).stream().anyMatch(part::overlaps)) {
                     return true;

@@ -1,6 +1,6 @@
 package io.spirula.mon.osd;
 
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.types.Errno;
@@ -29,17 +29,17 @@ public record OsdFlagCommands(OsdmapService osdmap) {
      * Returns the error for a command that sets an OSD map flag while no OSD is up. Without a running OSD, the monitor
      * cannot tell whether the OSDs support the flag.
      */
-    static Outcome notAdvisable() {
-        return Outcome.refused(
+    static CommandHandlerResult notAdvisable() {
+        return CommandHandlerResult.refused(
                 Errno.EPERM,
                 "Not advisable to continue since no OSDs are up. Pass --yes-i-really-mean-it if you really wish to"
                         + " continue.");
     }
 
-    private Outcome change(String key, boolean set) {
+    private CommandHandlerResult change(String key, boolean set) {
         if (key.equals("full")) {
             // The command's description contains this flag, but only the monitors may set it.
-            return Outcome.refused(Errno.EINVAL, "unrecognized flag 'full'");
+            return CommandHandlerResult.refused(Errno.EINVAL, "unrecognized flag 'full'");
         }
         boolean pause = key.equals("pause");
         int mask = pause
@@ -47,6 +47,6 @@ public record OsdFlagCommands(OsdmapService osdmap) {
                 : Objects.requireNonNull(OsdMapFlag.of(key), key).mask();
         int flags = osdmap.pendingMap().flags();
         osdmap.change(inc -> inc.newFlags(set ? flags | mask : flags & ~mask));
-        return Outcome.committed((pause ? "pauserd,pausewr" : key) + " is " + (set ? "set" : "unset"));
+        return CommandHandlerResult.committed((pause ? "pauserd,pausewr" : key) + " is " + (set ? "set" : "unset"));
     }
 }

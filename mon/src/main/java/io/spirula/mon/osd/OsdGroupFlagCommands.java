@@ -3,9 +3,9 @@ package io.spirula.mon.osd;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orInvalid;
 
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.crush.CrushMap;
@@ -53,11 +53,11 @@ public record OsdGroupFlagCommands(OsdmapService osdmap) {
         Targets targets = new Targets(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
         for (String word : words) {
             Integer node = crush.itemId(word);
-            if (OsdIds.isAll(word)) {
-                targets.osds.addAll(OsdIds.existing(map));
+            if (OsdIdParser.isAll(word)) {
+                targets.osds.addAll(OsdIdParser.existing(map));
                 break;
-            } else if (OsdIds.isOne(word)) {
-                targets.osds.add(OsdIds.parse(word));
+            } else if (OsdIdParser.isOne(word)) {
+                targets.osds.add(OsdIdParser.parse(word));
             } else if (node != null) {
                 targets.nodes.add(node);
             } else if (crush.classId(word) >= 0) {
@@ -69,13 +69,13 @@ public record OsdGroupFlagCommands(OsdmapService osdmap) {
         return targets;
     }
 
-    private Outcome group(int bits, List<String> who, boolean set) {
+    private CommandHandlerResult group(int bits, List<String> who, boolean set) {
         StringBuilder text = new StringBuilder();
         invalidIf(who.isEmpty(), "must specify at least one or more targets to set/unset");
         Targets targets = targets(who, text);
         invalidIf(targets.isEmpty(), text.toString());
         OsdMap map = osdmap.pendingMap();
-        List<Integer> osds = OsdIds.existing(map, targets.osds, text);
+        List<Integer> osds = OsdIdParser.existing(map, targets.osds, text);
         osdmap.change(inc -> {
             for (int osd : osds) {
                 int state = map.osd(osd).state();
@@ -90,7 +90,7 @@ public record OsdGroupFlagCommands(OsdmapService osdmap) {
                     inc.putDeviceClassFlags(id, changed(map.deviceClassFlags().getOrDefault(id, 0), bits, set)));
         });
         boolean none = osds.isEmpty() && targets.nodes.isEmpty() && targets.classes.isEmpty();
-        return none ? Outcome.text(text.toString()) : Outcome.committed(text.toString());
+        return none ? CommandHandlerResult.text(text.toString()) : CommandHandlerResult.committed(text.toString());
     }
 
     private static int changed(int flags, int bits, boolean set) {

@@ -7,13 +7,13 @@ import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.OsdMap;
@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /** The commands that create, destroy, purge and remove OSDs. Replies follow Ceph's mon/OSDMonitor.cc. */
-public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, PendingCrushEditor crush, Config config) {
+public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecretStore keys, PendingCrushEditor crush, Config config) {
     private static final String SURE =
             "Are you SURE?  Did you verify with 'ceph osd safe-to-destroy'?  This will mean real, permanent data loss, as"
                     + " well as deletion of cephx and lockbox keys. Pass --yes-i-really-mean-it if you really do.";
@@ -43,7 +43,7 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
         commands.on("osd purge-new", c -> ifDown(c, this::purgeNew));
     }
 
-    private Outcome setMaxOsd(CommandCall call) {
+    private CommandHandlerResult setMaxOsd(CommandInvocation call) {
         call.require("newmax");
         long count = call.integer("newmax", -1);
         long most = config.get(MON_MAX_OSD);
@@ -60,32 +60,33 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
                             + " (and possibly others) still in use");
         }
         osdmap.change(inc -> inc.newMaxOsd((int) count));
-        return Outcome.committed("set new max_osd = " + count);
+        return CommandHandlerResult.committed("set new max_osd = " + count);
     }
 
     /** Returns the OSD with a UUID, or -1. */
     private static int identified(OsdMap map, Uuid uuid) {
-        List<Integer> found = OsdIds.existing(map, osd -> map.osd(osd).uuid().equals(uuid));
+        List<Integer> found =
+                OsdIdParser.existing(map, osd -> map.osd(osd).uuid().equals(uuid));
         return found.isEmpty() ? -1 : found.getFirst();
     }
 
-    private Outcome create(CommandCall call) {
+    private CommandHandlerResult create(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         Uuid uuid = call.has("uuid") ? Uuid.parse(call.string("uuid")) : Uuid.ZERO;
-        int wanted = call.has("id") ? OsdIds.of(call) : -1;
+        int wanted = call.has("id") ? OsdIdParser.of(call) : -1;
         if (call.has("id") && wanted < 0) {
-            return Outcome.refused(Errno.EINVAL, "invalid osd id value '" + call.integer("id", -1) + "'");
+            return CommandHandlerResult.refused(Errno.EINVAL, "invalid osd id value '" + call.integer("id", -1) + "'");
         }
         int known = uuid.isZero() ? -1 : identified(map, uuid);
         if (known >= 0) {
             invalidIf(wanted >= 0 && wanted != known, "uuid " + uuid + " already in use for different id " + known);
-            return Outcome.output(created(call, known));
+            return CommandHandlerResult.output(created(call, known));
         }
         invalidIf(
                 wanted >= 0 && map.exists(wanted), "id " + wanted + " already in use and does not match uuid " + uuid);
         int osd = wanted >= 0 ? wanted : free(map);
         add(map, osd, uuid);
-        return Outcome.committed("", created(call, osd));
+        return CommandHandlerResult.committed("", created(call, osd));
     }
 
     private int free(OsdMap map) {
@@ -111,20 +112,20 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
         });
     }
 
-    private static Bytes created(CommandCall call, int osd) {
+    private static Bytes created(CommandInvocation call, int osd) {
         return call.format().equals("plain")
                 ? Bytes.of(osd + "\n")
                 : Json.render(Json.object().put("osdid", osd), call.format());
     }
 
     /** Handles {@code osd new}. Unlike {@code osd create}, it requires a UUID and can store keys for the OSD. */
-    private Outcome makeNew(CommandCall call) {
+    private CommandHandlerResult makeNew(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         Uuid uuid = Uuid.parse(call.string("uuid"));
-        long wanted = call.has("id") ? OsdIds.of(call) : -1;
+        long wanted = call.has("id") ? OsdIdParser.of(call) : -1;
         invalidIf(call.has("id") && wanted < 0, "invalid OSD id; must be greater or equal than zero.");
         JsonNode secrets = secrets(call.input());
-        OsdSecrets.SuppliedSecrets given = OsdSecrets.SuppliedSecrets.of(secrets);
+        OsdSecretStore.SuppliedSecrets given = OsdSecretStore.SuppliedSecrets.of(secrets);
         int known = identified(map, uuid);
         if (known >= 0) {
             refuseIf(
@@ -132,10 +133,11 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
                     Errno.EEXIST,
                     "uuid " + uuid + " already in use for different id " + known);
             keys.check(known, uuid, given, false);
-            return Outcome.output(created(call, known));
+            return CommandHandlerResult.output(created(call, known));
         }
         if (wanted >= 0 && map.exists((int) wanted) && !map.osd((int) wanted).has(OsdState.DESTROYED)) {
-            return Outcome.refused(Errno.EINVAL, "id " + wanted + " already in use and does not match uuid " + uuid);
+            return CommandHandlerResult.refused(
+                    Errno.EINVAL, "id " + wanted + " already in use and does not match uuid " + uuid);
         }
         int osd = wanted >= 0 ? (int) wanted : free(map);
         keys.check(osd, uuid, given, true);
@@ -145,7 +147,7 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
         if (!deviceClass.isEmpty()) {
             crush.apply(e -> e.setItemClass(osd, deviceClass));
         }
-        return Outcome.committed("", created(call, osd));
+        return CommandHandlerResult.committed("", created(call, osd));
     }
 
     private static JsonNode secrets(Bytes input) {
@@ -156,26 +158,26 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
         }
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         StringBuilder text = new StringBuilder();
         List<String> removed = new ArrayList<>();
-        for (int osd : OsdIds.all(call.strings("ids"), map)) {
+        for (int osd : OsdIdParser.all(call.strings("ids"), map)) {
             if (!map.exists(osd)) {
                 text.append("osd.").append(osd).append(" does not exist. ");
             } else if (map.isUp(osd)) {
                 text.append("osd.").append(osd).append(" is still up; must be down before removal. ");
                 // The OSDs that were removed before stay removed, although the command fails.
                 String before = removed.isEmpty() ? "" : "removed " + String.join(", ", removed) + ", ";
-                return new Outcome(-Errno.EBUSY, before + text, Bytes.EMPTY, !removed.isEmpty());
+                return new CommandHandlerResult(-Errno.EBUSY, before + text, Bytes.EMPTY, !removed.isEmpty());
             } else {
                 forget(osd);
                 removed.add("osd." + osd);
             }
         }
         return removed.isEmpty()
-                ? Outcome.text(text.toString())
-                : Outcome.committed(text + "removed " + String.join(", ", removed));
+                ? CommandHandlerResult.text(text.toString())
+                : CommandHandlerResult.committed(text + "removed " + String.join(", ", removed));
     }
 
     private void forget(int osd) {
@@ -188,23 +190,23 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
     }
 
     /** Destroys an OSD that is down: removes its keys, but keeps its id and its CRUSH location. */
-    Outcome destroyed(int osd) {
+    CommandHandlerResult destroyed(int osd) {
         if (osdmap.pendingMap().osd(osd).has(OsdState.DESTROYED)) {
-            return Outcome.text("destroyed osd." + osd);
+            return CommandHandlerResult.text("destroyed osd." + osd);
         }
         forgetKeys(osd);
         osdmap.change(inc -> {
             inc.xorState(osd, OsdState.DESTROYED);
             inc.putUuid(osd, Uuid.ZERO);
         });
-        return Outcome.committed("destroyed osd." + osd);
+        return CommandHandlerResult.committed("destroyed osd." + osd);
     }
 
     private void forgetKeys(int osd) {
         keys.remove(osd, osdmap.pendingMap().osd(osd).uuid());
     }
 
-    private Outcome purgeNew(int osd) {
+    private CommandHandlerResult purgeNew(int osd) {
         refuseIf(!osdmap.pendingMap().osd(osd).has(OsdState.NEW), Errno.EPERM, "osd." + osd + " is not new");
         return purged(osd);
     }
@@ -213,20 +215,20 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
      * Runs {@code removal} for the OSD that {@code osd destroy} or {@code osd purge} names. Does so only if the command
      * is confirmed, and the OSD exists and is down.
      */
-    private Outcome ifDown(CommandCall call, IntFunction<Outcome> removal) {
-        int osd = OsdIds.of(call);
+    private CommandHandlerResult ifDown(CommandInvocation call, IntFunction<CommandHandlerResult> removal) {
+        int osd = OsdIdParser.of(call);
         call.require("id");
         requireSure(call, SURE);
         OsdMap map = osdmap.pendingMap();
         if (!map.exists(osd)) {
-            return Outcome.text("osd." + osd + " does not exist");
+            return CommandHandlerResult.text("osd." + osd + " does not exist");
         }
         refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
         return removal.apply(osd);
     }
 
     /** Removes all traces of an OSD that is down: its keys, its CRUSH location and its id. */
-    Outcome purged(int osd) {
+    CommandHandlerResult purged(int osd) {
         forgetKeys(osd);
         crush.apply(e -> {
             if (e.isPlaced(osd)) {
@@ -234,6 +236,6 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
             }
         });
         forget(osd);
-        return Outcome.committed("purged osd." + osd);
+        return CommandHandlerResult.committed("purged osd." + osd);
     }
 }

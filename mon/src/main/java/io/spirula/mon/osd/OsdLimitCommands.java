@@ -2,10 +2,10 @@ package io.spirula.mon.osd;
 
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
@@ -14,8 +14,8 @@ import io.spirula.common.maps.ReleaseFeatures;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.session.ConnectedFeatures;
 import io.spirula.mon.session.MonSessionMap;
+import io.spirula.mon.session.SessionFeatureCounts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,32 +40,32 @@ public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
         commands.on("osd set-require-min-compat-client", this::requireClient);
     }
 
-    private Outcome ratio(CommandCall call, BiConsumer<OsdMapIncremental.Builder, Float> setter) {
+    private CommandHandlerResult ratio(CommandInvocation call, BiConsumer<OsdMapIncremental.Builder, Float> setter) {
         double ratio = call.real("ratio", 0);
         osdmap.change(inc -> setter.accept(inc, (float) ratio));
-        return Outcome.committed(call.prefix() + " " + Json.number(ratio, 6));
+        return CommandHandlerResult.committed(call.prefix() + " " + Json.number(ratio, 6));
     }
 
-    private Outcome requireRelease(CommandCall call) {
+    private CommandHandlerResult requireRelease(CommandInvocation call) {
         CephRelease release = CephRelease.of(call.string("release"));
         CephRelease now = osdmap.pendingMap().requireOsdRelease();
         if (release == now) {
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         }
         if (!call.flag(SURE) && osdmap.map().numUpOsds() == 0) {
             return OsdFlagCommands.notAdvisable();
         }
         refuseIf(!release.atLeast(now), Errno.EPERM, "require_osd_release cannot be lowered once it has been set");
         osdmap.change(inc -> inc.newRequireOsdRelease(release));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome minCompatClient(CommandCall call) {
+    private CommandHandlerResult minCompatClient(CommandInvocation call) {
         // The answer is the same in all formats.
-        return Outcome.output(osdmap.map().requireMinCompatClient() + "\n");
+        return CommandHandlerResult.output(osdmap.map().requireMinCompatClient() + "\n");
     }
 
-    private Outcome requireClient(CommandCall call) {
+    private CommandHandlerResult requireClient(CommandInvocation call) {
         String name = call.string("version");
         CephRelease release = Arrays.stream(CephRelease.values())
                 .filter(r -> r.toString().equals(name) && isKnownClient(r))
@@ -85,7 +85,7 @@ public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
                 "cannot set require_min_compat_client to " + release + ": " + tooOld
                         + "; add --yes-i-really-mean-it to do it anyway");
         osdmap.change(inc -> inc.newRequireMinCompatClient(release));
-        return Outcome.committed("set require_min_compat_client to " + release);
+        return CommandHandlerResult.committed("set require_min_compat_client to " + release);
     }
 
     /**
@@ -102,7 +102,7 @@ public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
      * Returns a description of the connected clients that lack features of a release, or an empty string if there are
      * none.
      */
-    static String tooOld(ConnectedFeatures connected, CephRelease release) {
+    static String tooOld(SessionFeatureCounts connected, CephRelease release) {
         List<String> old = new ArrayList<>();
         for (EntityType type : CLIENTS) {
             connected.of(type).forEach((bits, count) -> {

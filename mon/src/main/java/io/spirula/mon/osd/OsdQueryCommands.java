@@ -4,17 +4,17 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.ClusterUsageSummary;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.PgDistributionStats;
-import io.spirula.common.control.ReadBalance;
+import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.TextTable;
@@ -43,7 +43,7 @@ import java.util.function.Predicate;
 
 /** The commands that show the OSD map. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record OsdQueryCommands(
-        OsdmapService osdmap, HealthService health, ManagerReportCache reports, ReadBalance readBalance) {
+        OsdmapService osdmap, HealthService health, ManagerReportCache reports, ReadBalanceScore readBalance) {
     public void register(CommandCatalog commands) {
         commands.on("osd stat", this::stat);
         commands.on("osd dump", this::dump);
@@ -74,7 +74,7 @@ public record OsdQueryCommands(
      * Returns the map of the epoch that a command names, or the newest. Throws CommandException if the map does not
      * exist.
      */
-    private OsdMap map(CommandCall call) {
+    private OsdMap map(CommandInvocation call) {
         long epoch = ClusterMapJson.epoch(call, map().epoch());
         return orMissing(osdmap.mapOf(epoch), "there is no map for epoch " + epoch);
     }
@@ -107,21 +107,21 @@ public record OsdQueryCommands(
         return then.getEpochSecond() <= 0 ? "" : " (since " + TimestampFormat.span(Duration.between(then, now)) + ")";
     }
 
-    private Outcome stat(CommandCall call) {
+    private CommandHandlerResult stat(CommandInvocation call) {
         OsdMap map = map();
         int remapped = new ClusterUsageSummary(map(), reports.digest()).remapped();
         if (!call.format().equals("plain")) {
             return Json.answer(call, statJson(map, remapped));
         }
         String flags = String.join(",", shownFlags(map));
-        return Outcome.output(statText(map, health.now()) + "; epoch: e" + map.epoch()
+        return CommandHandlerResult.output(statText(map, health.now()) + "; epoch: e" + map.epoch()
                 + (remapped > 0 ? "; " + remapped + " remapped pgs" : "") + (flags.isEmpty() ? "" : "\nflags " + flags)
                 + "\n");
     }
 
-    private Outcome dump(CommandCall call) {
+    private CommandHandlerResult dump(CommandInvocation call) {
         OsdMap map = map(call);
-        return CommandOutputs.of(call, () -> map.print().replaceAll("\n+", "\n"), () -> json(map));
+        return CommandOutputFormats.of(call, () -> map.print().replaceAll("\n+", "\n"), () -> json(map));
     }
 
     /**
@@ -129,11 +129,11 @@ public record OsdQueryCommands(
      * PGs.
      */
     private Object json(OsdMap map) {
-        ReadBalance balance = map.epoch() == osdmap.map().epoch() ? readBalance : null;
+        ReadBalanceScore balance = map.epoch() == osdmap.map().epoch() ? readBalance : null;
         return ClusterMapJson.dumped(f -> ClusterMapJson.osdMap(map, balance, f));
     }
 
-    private Outcome tree(CommandCall call) {
+    private CommandHandlerResult tree(CommandInvocation call) {
         OsdMap map = map(call);
         String bucket = call.string("bucket", "");
         Integer root = bucket.isEmpty() && call.prefix().equals("osd tree")
@@ -151,7 +151,7 @@ public record OsdQueryCommands(
         invalidIf(states.contains("in") && states.contains("out"), "cannot specify both 'in' and 'out'");
         invalidIf(life > 1, "can specify only one of 'up', 'down' and 'destroyed'");
         OsdTree tree = new OsdTree(map, root, kind);
-        return CommandOutputs.of(call, tree::print, () -> ClusterMapJson.dumped(tree::dump));
+        return CommandOutputFormats.of(call, tree::print, () -> ClusterMapJson.dumped(tree::dump));
     }
 
     private static Predicate<OsdMapEntry> inState(String state) {
@@ -162,11 +162,11 @@ public record OsdQueryCommands(
             case "out" -> osd -> osd.exists() && !osd.isIn();
             case "destroyed" -> osd -> osd.has(OsdState.DESTROYED);
             default ->
-                throw new CommandException(Errno.EINVAL, "unrecognized state '" + CommandCall.shown(state) + "'");
+                throw new CommandException(Errno.EINVAL, "unrecognized state '" + CommandInvocation.shown(state) + "'");
         };
     }
 
-    private Outcome listTree(CommandCall call) {
+    private CommandHandlerResult listTree(CommandInvocation call) {
         OsdMap map = map(call);
         CrushMap crush = map.crushMap();
         String name = call.string("name");
@@ -176,71 +176,74 @@ public record OsdQueryCommands(
                 .sorted()
                 .distinct()
                 .toList();
-        return CommandOutputs.lines(call, osds);
+        return CommandOutputFormats.lines(call, osds);
     }
 
-    private Outcome utilization(CommandCall call) {
+    private CommandHandlerResult utilization(CommandInvocation call) {
         PgDistributionStats spread =
                 new PgDistributionStats(map(), map(), map().pools().keySet());
         return spread.isEmpty()
-                ? Outcome.output("")
-                : CommandOutputs.of(call, () -> spread.text(false), () -> spread.json(false));
+                ? CommandHandlerResult.output("")
+                : CommandOutputFormats.of(call, () -> spread.text(false), () -> spread.json(false));
     }
 
-    private Outcome lastStatistics(CommandCall call) {
-        int osd = OsdIds.of(call);
+    private CommandHandlerResult lastStatistics(CommandInvocation call) {
+        int osd = OsdIdParser.of(call);
         refuseIf(osd < 0, Errno.ENOENT, "osd." + osd + " does not exist");
         var stat = reports.digest().osds().get(osd);
         long sequence = stat == null ? 0 : stat.sequence();
-        return call.format().equals("plain") ? Outcome.output(sequence + "\n") : Outcome.output("");
+        return call.format().equals("plain")
+                ? CommandHandlerResult.output(sequence + "\n")
+                : CommandHandlerResult.output("");
     }
 
     private static Object osdJson(OsdMap map, int osd) {
         return ClusterMapJson.written(f -> map.dumpOsd(osd, f));
     }
 
-    private Outcome info(CommandCall call) {
+    private CommandHandlerResult info(CommandInvocation call) {
         OsdMap map = map();
-        invalidIf(call.has("id") && !map.exists(OsdIds.of(call)), "osd." + OsdIds.of(call) + " does not exist");
+        invalidIf(
+                call.has("id") && !map.exists(OsdIdParser.of(call)), "osd." + OsdIdParser.of(call) + " does not exist");
         if (!call.format().equals("plain")) {
             return call.has("id")
-                    ? Json.answer(call, osdJson(map, OsdIds.of(call)))
-                    : Json.answer(call, Json.list(OsdIds.existing(map), osd -> osdJson(map, osd)));
+                    ? Json.answer(call, osdJson(map, OsdIdParser.of(call)))
+                    : Json.answer(call, Json.list(OsdIdParser.existing(map), osd -> osdJson(map, osd)));
         }
-        List<Integer> osds = call.has("id") ? List.of(OsdIds.of(call)) : OsdIds.existing(map);
-        return CommandOutputs.lines(call, Json.list(osds, map::printOsd));
+        List<Integer> osds = call.has("id") ? List.of(OsdIdParser.of(call)) : OsdIdParser.existing(map);
+        return CommandOutputFormats.lines(call, Json.list(osds, map::printOsd));
     }
 
-    private Outcome list(CommandCall call) {
+    private CommandHandlerResult list(CommandInvocation call) {
         map(call); // Pacific requires that the given epoch exists, but lists the current OSDs.
-        return CommandOutputs.lines(call, OsdIds.existing(map()));
+        return CommandOutputFormats.lines(call, OsdIdParser.existing(map()));
     }
 
-    private Outcome getMap(CommandCall call) {
+    private CommandHandlerResult getMap(CommandInvocation call) {
         OsdMap map = map(call);
-        return Outcome.output(map.encoded()).withText("got osdmap epoch " + map.epoch());
+        return CommandHandlerResult.output(map.encoded()).withText("got osdmap epoch " + map.epoch());
     }
 
-    private Outcome getCrushMap(CommandCall call) {
+    private CommandHandlerResult getCrushMap(CommandInvocation call) {
         OsdMap map = map(call);
-        return Outcome.output(map.crush()).withText(Integer.toString(map.crushVersion()));
+        return CommandHandlerResult.output(map.crush()).withText(Integer.toString(map.crushVersion()));
     }
 
-    private Outcome getMaxOsd(CommandCall call) {
+    private CommandHandlerResult getMaxOsd(CommandInvocation call) {
         OsdMap map = map();
-        return CommandOutputs.of(
+        return CommandOutputFormats.of(
                 call,
                 () -> "max_osd = " + map.maxOsd() + " in epoch " + map.epoch() + "\n",
                 () -> Json.object().put("epoch", map.epoch()).put("max_osd", map.maxOsd()));
     }
 
-    private int existing(CommandCall call) {
-        int osd = OsdIds.of(call);
+    private int existing(CommandInvocation call) {
+        int osd = OsdIdParser.of(call);
         refuseIf(!map().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
         return osd;
     }
 
-    private Object find(CommandCall call) {
+    private Object find(CommandInvocation call) {
         call.require("id");
         int osd = existing(call);
         OsdMapEntry row = map().osd(osd);
@@ -255,41 +258,41 @@ public record OsdQueryCommands(
             }
         }
         TreeMap<String, String> sorted = new TreeMap<>();
-        for (AbstractCrushMap.Location l : map().crushMap().fullLocation(osd)) {
+        for (AbstractCrushMap.AncestorBucket l : map().crushMap().fullLocation(osd)) {
             sorted.put(l.type(), l.name());
         }
 
-        return json.put("crush_location", CommandOutputs.object(sorted));
+        return json.put("crush_location", CommandOutputFormats.object(sorted));
     }
 
     /** Returns the id and the metadata of an OSD. */
     public static Json metadataJson(OsdmapService osdmap, int osd) {
-        return Json.object().put("id", osd).putAll(CommandOutputs.object(osdmap.metadata(osd)));
+        return Json.object().put("id", osd).putAll(CommandOutputFormats.object(osdmap.metadata(osd)));
     }
 
     private List<Map<String, String>> allMetadata() {
-        return OsdIds.existing(map()).stream().map(osdmap::metadata).toList();
+        return OsdIdParser.existing(map()).stream().map(osdmap::metadata).toList();
     }
 
-    private Object metadata(CommandCall call) {
-        if (OsdIds.of(call) != -1) {
+    private Object metadata(CommandInvocation call) {
+        if (OsdIdParser.of(call) != -1) {
             return metadataJson(osdmap, existing(call));
         }
-        return Json.list(OsdIds.existing(map()), osd -> metadataJson(osdmap, osd));
+        return Json.list(OsdIdParser.existing(map()), osd -> metadataJson(osdmap, osd));
     }
 
-    private Outcome numa(CommandCall call) {
+    private CommandHandlerResult numa(CommandInvocation call) {
         List<Object> all = new ArrayList<>();
         TextTable table = new TextTable("OSD", "HOST", "NETWORK", "STORAGE", "AFFINITY", "CPUS").right(0, 2, 3, 4);
-        for (int osd : OsdIds.existing(map())) {
+        for (int osd : OsdIdParser.existing(map())) {
             String host = osdmap.metadata(osd).getOrDefault("hostname", "");
             all.add(Json.object().put("osd", osd).put("host", host));
             table.row(Integer.toString(osd), host, "-", "-", "-", "-");
         }
-        return CommandOutputs.of(call, table::toString, () -> all);
+        return CommandOutputFormats.of(call, table::toString, () -> all);
     }
 
-    private Outcome mapObject(CommandCall call) {
+    private CommandHandlerResult mapObject(CommandInvocation call) {
         OsdMap map = map();
         String name = call.string("pool");
         String object = call.string("object");
@@ -302,10 +305,11 @@ public record OsdQueryCommands(
         UpActing where = map.pgToUpActing(pg);
         if (call.format().equals("plain")) {
             String shown = namespace.isEmpty() ? object : namespace + "/" + object;
-            return Outcome.output("osdmap e" + map.epoch() + " pool '" + name + "' (" + id + ") object '" + shown
-                    + "' -> pg " + raw + " (" + pg + ") -> up (" + OsdIds.members(where.up()) + ", p"
+            return CommandHandlerResult.output("osdmap e" + map.epoch() + " pool '" + name + "' (" + id + ") object '"
+                    + shown
+                    + "' -> pg " + raw + " (" + pg + ") -> up (" + OsdIdParser.members(where.up()) + ", p"
                     + where.upPrimary()
-                    + ") acting (" + OsdIds.members(where.acting()) + ", p" + where.actingPrimary() + ")\n");
+                    + ") acting (" + OsdIdParser.members(where.acting()) + ", p" + where.actingPrimary() + ")\n");
         }
         return Json.answer(
                 call,
@@ -322,15 +326,15 @@ public record OsdQueryCommands(
                         .put("acting_primary", where.actingPrimary()));
     }
 
-    private Outcome mapPg(CommandCall call) {
+    private CommandHandlerResult mapPg(CommandInvocation call) {
         OsdMap map = map();
         PgId raw = PgId.parse(call.string("pgid"));
         refuseIf(map.pool(raw.pool()) == null, Errno.ENOENT, "pg '" + raw + "' does not exist");
         PgId pg = map.rawPgToPg(raw);
         UpActing where = map.pgToUpActing(pg);
         if (call.format().equals("plain")) {
-            return Outcome.output("osdmap e" + map.epoch() + " pg " + raw + " (" + pg + ") -> up "
-                    + OsdIds.members(where.up()) + " acting " + OsdIds.members(where.acting()) + "\n");
+            return CommandHandlerResult.output("osdmap e" + map.epoch() + " pg " + raw + " (" + pg + ") -> up "
+                    + OsdIdParser.members(where.up()) + " acting " + OsdIdParser.members(where.acting()) + "\n");
         }
         return Json.answer(
                 call,

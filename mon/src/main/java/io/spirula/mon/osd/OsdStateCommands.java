@@ -4,11 +4,11 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 import static io.spirula.common.control.CommandPreconditions.requireSure;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -49,12 +49,17 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
      * @param reached tests whether an OSD is in the state already
      * @param done the reply's text for a change, such as {@code marked down}
      */
-    private Outcome mark(
-            CommandCall call, String state, IntPredicate ofAll, IntPredicate reached, String done, IntConsumer change) {
+    private CommandHandlerResult mark(
+            CommandInvocation call,
+            String state,
+            IntPredicate ofAll,
+            IntPredicate reached,
+            String done,
+            IntConsumer change) {
         OsdMap map = osdmap.pendingMap();
         StringBuilder text = new StringBuilder();
         boolean changed = false;
-        for (int osd : OsdIds.all(call.strings("ids"), map, ofAll)) {
+        for (int osd : OsdIdParser.all(call.strings("ids"), map, ofAll)) {
             if (!map.exists(osd)) {
                 text.append("osd." + osd + " does not exist. ");
             } else if (reached.test(osd)) {
@@ -65,39 +70,39 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
                 changed = true;
             }
         }
-        return changed ? Outcome.committed(text.toString()) : Outcome.text(text.toString());
+        return changed ? CommandHandlerResult.committed(text.toString()) : CommandHandlerResult.text(text.toString());
     }
 
-    private Outcome down(CommandCall call) {
+    private CommandHandlerResult down(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         IntConsumer change = osd -> osdmap.change(inc -> inc.xorState(osd, OsdState.UP));
         boolean dead = call.flag("definitely_dead");
-        Outcome outcome = mark(call, "down", map::isUp, map::isDown, "marked down", change);
+        CommandHandlerResult outcome = mark(call, "down", map::isUp, map::isDown, "marked down", change);
         if (!dead || outcome.result() != 0) {
             return outcome;
         }
         // New primaries do not wait for the read leases of a dead OSD.
         int epoch = osdmap.map().epoch() + 1;
-        for (int osd : OsdIds.all(call.strings("ids"), map, map::isUp)) {
+        for (int osd : OsdIdParser.all(call.strings("ids"), map, map::isUp)) {
             if (map.exists(osd)) {
                 osdmap.change(inc -> inc.putXinfo(osd, map.osd(osd).xinfo().withDeadEpoch(epoch)));
             }
         }
-        return Outcome.committed(outcome.text());
+        return CommandHandlerResult.committed(outcome.text());
     }
 
     /**
      * Handles {@code osd stop}: sets a flag on the OSDs in the OSD map that makes their processes exit. An OSD that is
      * down exits as soon as it starts again.
      */
-    private Outcome stop(CommandCall call) {
+    private CommandHandlerResult stop(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         IntConsumer change =
                 osd -> osdmap.change(inc -> inc.xorState(osd, OsdState.STOP | (map.isUp(osd) ? OsdState.UP : 0)));
         return mark(call, "stopped", map::isUp, osd -> map.osd(osd).has(OsdState.STOP), "stop", change);
     }
 
-    private Outcome out(CommandCall call) {
+    private CommandHandlerResult out(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         return mark(call, "out", map::isIn, osd -> !map.isIn(osd), "marked out", osd -> {
             OsdMapEntry before = map.osd(osd);
@@ -112,7 +117,7 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
         });
     }
 
-    private Outcome in(CommandCall call) {
+    private CommandHandlerResult in(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         IntConsumer change = osd -> osdmap.change(inc -> markIn(inc, osd, map.osd(osd)));
         return mark(call, "in", osd -> !map.isIn(osd), map::isIn, "marked in", change);
@@ -130,30 +135,30 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
         }
     }
 
-    private int existing(CommandCall call) {
+    private int existing(CommandInvocation call) {
         call.require("id");
-        int osd = OsdIds.of(call);
+        int osd = OsdIdParser.of(call);
         refuseIf(!osdmap.pendingMap().exists(osd), Errno.ENOENT, "osd." + osd + " does not exist");
         return osd;
     }
 
-    private static double weight(CommandCall call) {
+    private static double weight(CommandInvocation call) {
         double weight = call.real("weight", 1);
         invalidIf(weight < 0, "weight must be >= 0");
         return weight;
     }
 
-    private Outcome reweight(CommandCall call) {
+    private CommandHandlerResult reweight(CommandInvocation call) {
         double weight = weight(call);
         int osd = existing(call);
         int fixed = (int) (OsdMapEntry.IN * weight);
         osdmap.change(inc -> inc.putWeight(osd, fixed));
-        return Outcome.committed(
+        return CommandHandlerResult.committed(
                 "reweighted osd." + osd + " to " + Json.number(weight, 6) + " (" + Integer.toHexString(fixed) + ")");
     }
 
     /** Handles {@code osd reweightn}. The weights are 16.16 fixed-point numbers by OSD. */
-    private Outcome reweightSeveral(CommandCall call) {
+    private CommandHandlerResult reweightSeveral(CommandInvocation call) {
         String text = call.string("weights").strip();
         Map<Integer, Integer> weights = new TreeMap<>();
         boolean valid = text.startsWith("{") && text.endsWith("}");
@@ -168,26 +173,26 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
         for (int osd : weights.keySet()) {
             if (!osdmap.pendingMap().exists(osd)) {
                 // Pacific has the same message here, with another errno.
-                return Outcome.refused(Errno.ENOENT, "unable to parse 'weights' value '" + text + "'");
+                return CommandHandlerResult.refused(Errno.ENOENT, "unable to parse 'weights' value '" + text + "'");
             }
         }
         osdmap.change(inc -> weights.forEach(inc::putWeight));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome primaryAffinity(CommandCall call) {
+    private CommandHandlerResult primaryAffinity(CommandInvocation call) {
         double weight = weight(call);
         int osd = existing(call);
         int fixed = (int) (OsdMapEntry.DEFAULT_AFFINITY * weight);
         // Pacific prints the values of two C++ stream flags around the number, instead of setting the flags.
         osdmap.change(inc -> inc.putPrimaryAffinity(osd, fixed));
-        return Outcome.committed(
+        return CommandHandlerResult.committed(
                 "set osd." + osd + " primary-affinity to " + Json.number(weight, 6) + " (8" + fixed + "2)");
     }
 
-    private Outcome lost(CommandCall call) {
+    private CommandHandlerResult lost(CommandInvocation call) {
         call.require("id");
-        OsdIds.of(call); // Refuses an invalid id before it asks for confirmation.
+        OsdIdParser.of(call); // Refuses an invalid id before it asks for confirmation.
         requireSure(
                 call,
                 "are you SURE?  this might mean real, permanent data loss.  pass --yes-i-really-mean-it if you"
@@ -197,6 +202,6 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
         refuseIf(!map.isDown(osd), Errno.EBUSY, "osd." + osd + " is not down");
         int downAt = map.osd(osd).info().downAt();
         osdmap.change(inc -> inc.putLost(osd, downAt));
-        return Outcome.committed("marked osd lost in epoch " + Integer.toUnsignedString(downAt));
+        return CommandHandlerResult.committed("marked osd lost in epoch " + Integer.toUnsignedString(downAt));
     }
 }

@@ -6,14 +6,14 @@ import static io.spirula.common.control.CommandPreconditions.orInvalid;
 
 import io.spirula.common.command.CommandException;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.Rule;
 import io.spirula.crush.RuleStep;
-import io.spirula.crush.SimpleRule;
+import io.spirula.crush.SimpleRuleParameters;
 import io.spirula.erasure.ErasureCode;
 import io.spirula.erasure.InvalidProfileException;
 import io.spirula.erasure.LrcCrushStep;
@@ -73,7 +73,7 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         String plugin = orInvalid(
                 given.get("plugin"),
                 "cannot determine the erasure code plugin because there is no 'plugin' entry in the"
-                        + " erasure_code_profile " + CommandOutputs.braced(given));
+                        + " erasure_code_profile " + CommandOutputFormats.braced(given));
         Map<String, String> settings = new TreeMap<>(given);
         String mapping = plugin.equals("jerasure") ? settings.remove("mapping") : null;
         ValidatedProfile checked;
@@ -165,8 +165,8 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         int domains = Math.max(0, number("crush-num-failure-domains"));
         int devicesPerDomain = Math.max(1, number("crush-osds-per-failure-domain"));
         checkSpread(domains, devicesPerDomain, editor.typeId(domain) == 0);
-        SimpleRule rule =
-                new SimpleRule(name, root, domain, deviceClass, "indep", Rule.ERASURE, domains, devicesPerDomain);
+        SimpleRuleParameters rule = new SimpleRuleParameters(
+                name, root, domain, deviceClass, "indep", Rule.ERASURE, domains, devicesPerDomain);
         int number = editor.addSimpleRule(rule);
         editor.setRuleMaxSize(number, code.chunks());
         return number;

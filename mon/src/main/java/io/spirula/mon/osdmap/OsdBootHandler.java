@@ -8,8 +8,8 @@ import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
 import io.spirula.common.message.osd.OsdBoot;
 import io.spirula.common.message.osd.OsdSuperblock;
-import io.spirula.mon.failure.FailureSettings;
 import io.spirula.mon.failure.OsdBootChanges;
+import io.spirula.mon.failure.OsdFailureSettings;
 import io.spirula.mon.failure.OsdMarkPolicy;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.service.PaxosProposalQueue;
@@ -118,7 +118,7 @@ final class OsdBootHandler {
 
     private void markUp(MonSession session, int osd, OsdBoot m, OsdMapEntry row) {
         OsdBootChanges how =
-                OsdBootChanges.of(osdmap.pendingMap(), osd, m.bootEpoch(), clock.now(), FailureSettings.of(config));
+                OsdBootChanges.of(osdmap.pendingMap(), osd, m.bootEpoch(), clock.now(), OsdFailureSettings.of(config));
         OsdXInfo xinfo = how.xinfo()
                 .withFeatures(
                         m.features() != 0 ? m.features() : session.connection().peerFeatures());

@@ -2,7 +2,7 @@ package io.spirula.mon.osdmap;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
@@ -14,12 +14,12 @@ import io.spirula.common.message.osd.OsdFailure;
 import io.spirula.common.message.osd.OsdMarkMeDead;
 import io.spirula.common.message.osd.OsdMarkMeDown;
 import io.spirula.common.types.EntityAddr;
-import io.spirula.mon.failure.CurrentTime;
 import io.spirula.mon.failure.DownOutTracker;
-import io.spirula.mon.failure.FailureSettings;
 import io.spirula.mon.failure.OsdBeaconTracker;
 import io.spirula.mon.failure.OsdFailureReports;
+import io.spirula.mon.failure.OsdFailureSettings;
 import io.spirula.mon.failure.OsdMarkPolicy;
+import io.spirula.mon.failure.WallAndMonotonicTime;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.session.MonSession;
@@ -90,7 +90,7 @@ final class OsdFailureHandler {
             reports.cancel(target, reporter);
             return;
         }
-        FailureSettings settings = FailureSettings.of(config);
+        OsdFailureSettings settings = OsdFailureSettings.of(config);
         if (!OsdMarkPolicy.mayMarkDown(map, target, settings)) {
             return;
         }
@@ -101,7 +101,7 @@ final class OsdFailureHandler {
             refused(target, reporter, map);
             return;
         }
-        CurrentTime now = CurrentTime.of(clock);
+        WallAndMonotonicTime now = WallAndMonotonicTime.of(clock);
         Duration failedFor = Duration.ofSeconds(m.failedForSeconds());
         reports.add(target, reporter, now.nanos() - failedFor.toNanos());
         OsdFailureReports.MarkDownDecision verdict = reports.judge(map, target, now, settings);
@@ -136,7 +136,7 @@ final class OsdFailureHandler {
         markDown(target, map, osdmap.map().epoch() + 1);
     }
 
-    private void failed(OsdFailureReports.MarkDownDecision v, FailureSettings settings, OsdMap map) {
+    private void failed(OsdFailureReports.MarkDownDecision v, OsdFailureSettings settings, OsdMap map) {
         log.info("osd." + v.osd() + " failed (" + location(map, v.osd()) + ") (" + v.subtrees()
                 + " reporters from different " + settings.reporterSubtreeLevel() + " after "
                 + seconds(v.failedFor()) + " >= grace " + seconds(v.grace()) + ")");
@@ -162,7 +162,7 @@ final class OsdFailureHandler {
     }
 
     private static String location(OsdMap map, int osd) {
-        return CommandOutputs.joined(
+        return CommandOutputFormats.joined(
                 Json.list(map.crushMap().fullLocation(osd).reversed(), l -> l.type() + "=" + l.name()));
     }
 
@@ -176,7 +176,7 @@ final class OsdFailureHandler {
         OsdMap map = osdmap.pendingMap();
         boolean same =
                 m.target() == osd && map.isUp(osd) && map.osd(osd).client().equals(m.targetAddrs());
-        if (!same || !OsdMarkPolicy.mayMarkDown(map, osd, FailureSettings.of(config))) {
+        if (!same || !OsdMarkPolicy.mayMarkDown(map, osd, OsdFailureSettings.of(config))) {
             acknowledge.run();
             return;
         }
@@ -194,8 +194,8 @@ final class OsdFailureHandler {
     }
 
     void tick() {
-        FailureSettings settings = FailureSettings.of(config);
-        CurrentTime now = CurrentTime.of(clock);
+        OsdFailureSettings settings = OsdFailureSettings.of(config);
+        WallAndMonotonicTime now = WallAndMonotonicTime.of(clock);
         for (OsdBeaconTracker.MarkDownDecision v : beacons.silent(osdmap.pendingMap(), now, settings)) {
             log.info("osd." + v.osd() + " marked down after no beacon for " + seconds(v.silent()) + " seconds");
             markDown(v.osd(), osdmap.pendingMap(), 0);

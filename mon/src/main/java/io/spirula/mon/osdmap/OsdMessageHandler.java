@@ -1,7 +1,7 @@
 package io.spirula.mon.osdmap;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -65,7 +65,7 @@ public final class OsdMessageHandler {
      * @param deny called if the sender is not an OSD or lacks the caps
      */
     public boolean dispatch(MonSession session, Message message, Runnable deny) {
-        int osd = OsdIds.of(session.name());
+        int osd = OsdIdParser.of(session.name());
         Runnable handler = handler(session, osd, message);
         if (handler == null) {
             session.finished();

@@ -1,6 +1,6 @@
 package io.spirula.mon.osdmap;
 
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
@@ -21,7 +21,7 @@ import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
-import io.spirula.mon.failure.PoolFullness;
+import io.spirula.mon.failure.PoolFullFlagsCalculator;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.PaxosService;
 import io.spirula.mon.session.MonSession;
@@ -254,7 +254,7 @@ public final class OsdmapService extends PaxosService {
         OsdMap wanted = map.apply(pending.build());
         forgetTemporaryMappings(wanted);
         removeInvalidUpmaps(wanted);
-        PoolFullness.corrections(wanted).forEach(pending::putPool);
+        PoolFullFlagsCalculator.corrections(wanted).forEach(pending::putPool);
         OsdMapIncremental increment = pending.build().sealed(map);
         OsdMap next = map.apply(increment);
         transaction.put(prefix(), Long.toString(version), increment.encoded());
@@ -477,7 +477,7 @@ public final class OsdmapService extends PaxosService {
 
     /** Returns the snapshots that were purged in a range of epochs. */
     public MonGetPurgedSnapsReply purgedSnaps(MonGetPurgedSnaps range) {
-        PurgedSnaps.Listing listing = purgedSnaps.list(range.start(), range.last());
+        PurgedSnaps.PurgedSnapsPage listing = purgedSnaps.list(range.start(), range.last());
         return new MonGetPurgedSnapsReply(version(), range.start(), listing.last(), listing.snaps());
     }
 
@@ -497,7 +497,7 @@ public final class OsdmapService extends PaxosService {
     /** Sends an OSD the placement groups that it must create. Ceph: send_pg_creates. */
     public void sendCreates(MonSession session) {
         MonSession.Subscription s = session.subscriptions().get("osd_pg_creates");
-        int osd = OsdIds.of(session.name());
+        int osd = OsdIdParser.of(session.name());
         if (s == null || osd < 0) {
             return;
         }

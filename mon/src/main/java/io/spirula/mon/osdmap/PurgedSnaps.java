@@ -85,13 +85,13 @@ record PurgedSnaps(KeyValueStore store) {
     }
 
     /** A page of purged snapshots by epoch and pool, with the last epoch that it covers. */
-    record Listing(int last, Map<Integer, Map<Long, IntervalSet>> snaps) {}
+    record PurgedSnapsPage(int last, Map<Integer, Map<Long, IntervalSet>> snaps) {}
 
     /**
      * Lists the snapshots purged in the epochs after {@code start} up to {@code last}. Stops early if there are too
      * many.
      */
-    Listing list(int start, int last) {
+    PurgedSnapsPage list(int start, int last) {
         Map<Integer, Map<Long, IntervalSet>> byEpoch = new TreeMap<>();
         int[] reached = {last};
         int[] count = {0};
@@ -109,6 +109,6 @@ record PurgedSnaps(KeyValueStore store) {
             }
             return true;
         });
-        return new Listing(reached[0], byEpoch);
+        return new PurgedSnapsPage(reached[0], byEpoch);
     }
 }

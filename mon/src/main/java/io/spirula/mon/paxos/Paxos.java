@@ -45,7 +45,7 @@ public final class Paxos {
 
     /** Returns whether a value may be proposed. */
     public boolean isWriteable() {
-        return phase instanceof PaxosPhase.Active;
+        return phase instanceof PaxosPhase.IdleLeader;
     }
 
     /** Returns whether the committed data of this monitor is current, so that it may answer reads. */
@@ -55,9 +55,9 @@ public final class Paxos {
                 && switch (phase) {
                     case PaxosPhase.Inactive p -> false;
                     case PaxosPhase.Recovering p -> false;
-                    case PaxosPhase.Active p -> leads(p, now);
+                    case PaxosPhase.IdleLeader p -> leads(p, now);
                     case PaxosPhase.Updating p -> !p.previous() && leads(p, now);
-                    case PaxosPhase.Writing p -> !p.previous() && leads(p, now);
+                    case PaxosPhase.WritingCommit p -> !p.previous() && leads(p, now);
                     case PaxosPhase.Following p ->
                         p.leaseUntil() != PaxosPhase.Following.NO_LEASE && now < p.leaseUntil();
                 };
@@ -72,21 +72,22 @@ public final class Paxos {
     public List<PaxosEffect> on(PaxosEvent event) {
         return switch (event) {
             case PaxosEvent.LeaderInit e -> {
-                Leases leases = Leases.none(e.monitors(), settings.lease().toNanos());
+                PeonLeaseTracker leases =
+                        PeonLeaseTracker.none(e.monitors(), settings.lease().toNanos());
                 yield leader().collect(new PaxosPhase.LeaderState(e.rank(), 0, new TreeSet<>(e.quorum()), leases), 0);
             }
             case PaxosEvent.PeonInit e -> {
                 phase = new PaxosPhase.Following(e.leader(), PaxosPhase.Following.NO_LEASE);
-                yield List.of(new PaxosEffect.StartTimer(PaxosEvent.Timeout.LEASE, settings.leaseTimeout()));
+                yield List.of(new PaxosEffect.StartTimer(PaxosEvent.TimeoutKind.LEASE, settings.leaseTimeout()));
             }
-            case PaxosEvent.Restart e -> restart();
-            case PaxosEvent.PnStored e -> leader().pnStored(e.pn());
+            case PaxosEvent.QuorumEnded e -> restart();
+            case PaxosEvent.ProposalNumberStored e -> leader().pnStored(e.pn());
             case PaxosEvent.PromiseStored e -> peon().promised(e);
             case PaxosEvent.Propose e -> leader().propose(e.value());
             case PaxosEvent.BeginStored e -> leader().beginStored(e.pn(), e.version());
             case PaxosEvent.AcceptStored e -> peon().accepted(e);
             case PaxosEvent.CommitStored e -> leader().commitStored(e.pn(), e.version());
-            case PaxosEvent.ValuesStored e -> valuesStored(e);
+            case PaxosEvent.CatchUpValuesStored e -> valuesStored(e);
             case PaxosEvent.Received e -> received(e);
             case PaxosEvent.TimedOut e -> timedOut(e.which());
         };
@@ -104,7 +105,7 @@ public final class Paxos {
         };
     }
 
-    private List<PaxosEffect> timedOut(PaxosEvent.Timeout which) {
+    private List<PaxosEffect> timedOut(PaxosEvent.TimeoutKind which) {
         return switch (which) {
             case RENEW -> leader().renew();
             case COLLECT ->
@@ -117,7 +118,7 @@ public final class Paxos {
     private List<PaxosEffect> restart() {
         phase = new PaxosPhase.Inactive();
         List<PaxosEffect> effects = new ArrayList<>();
-        for (PaxosEvent.Timeout which : PaxosEvent.Timeout.values()) {
+        for (PaxosEvent.TimeoutKind which : PaxosEvent.TimeoutKind.values()) {
             effects.add(new PaxosEffect.CancelTimer(which));
         }
         return effects;
@@ -192,10 +193,10 @@ public final class Paxos {
             t.erase(PersistentPaxosState.PREFIX, PersistentPaxosState.PENDING_V);
             t.erase(PersistentPaxosState.PREFIX, PersistentPaxosState.PENDING_PN);
         }
-        return List.of(new PaxosEffect.Persist(t, new PaxosEvent.ValuesStored(last, then)));
+        return List.of(new PaxosEffect.Persist(t, new PaxosEvent.CatchUpValuesStored(last, then)));
     }
 
-    private List<PaxosEffect> valuesStored(PaxosEvent.ValuesStored e) {
+    private List<PaxosEffect> valuesStored(PaxosEvent.CatchUpValuesStored e) {
         committed();
         List<PaxosEffect> effects = new ArrayList<>(List.of(new PaxosEffect.Committed(e.lastCommitted())));
         e.then().ifPresent(event -> effects.addAll(on(event)));

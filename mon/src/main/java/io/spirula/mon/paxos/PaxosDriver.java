@@ -3,7 +3,7 @@ package io.spirula.mon.paxos;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.quorum.MonPaxos;
-import io.spirula.mon.store.Committer;
+import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.ArrayDeque;
@@ -38,10 +38,10 @@ public final class PaxosDriver {
 
     private final PaxosCounters counters = new PaxosCounters();
     private final Paxos paxos;
-    private final Committer committer;
+    private final AsyncStoreCommitter committer;
     private final Reactor reactor;
     private final ArrayDeque<PaxosEvent> queue = new ArrayDeque<>();
-    private final Map<PaxosEvent.Timeout, Reactor.Timer> timers = new EnumMap<>(PaxosEvent.Timeout.class);
+    private final Map<PaxosEvent.TimeoutKind, Reactor.Timer> timers = new EnumMap<>(PaxosEvent.TimeoutKind.class);
     private Listener listener = new Listener() {};
     private Consumer<String> whenFailed = why -> {};
     private BiConsumer<Integer, MonPaxos> sender = (rank, message) -> {};
@@ -66,7 +66,7 @@ public final class PaxosDriver {
     private int proposing;
     private boolean stopped;
 
-    public PaxosDriver(KeyValueStore store, Committer committer, Reactor reactor, PaxosSettings settings) {
+    public PaxosDriver(KeyValueStore store, AsyncStoreCommitter committer, Reactor reactor, PaxosSettings settings) {
         paxos = new Paxos(store, reactor.clock(), settings);
         this.committer = committer;
         this.reactor = reactor;
@@ -124,7 +124,7 @@ public final class PaxosDriver {
     /** Stops Paxos because the quorum has ended. */
     public void restart() {
         counters.restart.increment();
-        settle(new PaxosEvent.Restart(), 0);
+        settle(new PaxosEvent.QuorumEnded(), 0);
     }
 
     private void settle(PaxosEvent event, int electionEpoch) {
@@ -205,7 +205,7 @@ public final class PaxosDriver {
         switch (event) {
             case PaxosEvent.LeaderInit e -> settled(e.epoch());
             case PaxosEvent.PeonInit e -> settled(e.epoch());
-            case PaxosEvent.Restart e -> settled(0);
+            case PaxosEvent.QuorumEnded e -> settled(0);
             case PaxosEvent.Propose e -> {
                 proposing--;
                 if (!paxos.isWriteable()) {
@@ -268,7 +268,7 @@ public final class PaxosDriver {
         }));
     }
 
-    private void disarm(PaxosEvent.Timeout which) {
+    private void disarm(PaxosEvent.TimeoutKind which) {
         Reactor.Timer timer = timers.remove(which);
         if (timer != null) {
             timer.cancel();

@@ -29,9 +29,9 @@ public sealed interface PaxosEffect {
     record MayRead() implements PaxosEffect {}
 
     /** Starts a Paxos timer, replacing a running one of the same kind. */
-    record StartTimer(PaxosEvent.Timeout which, Duration after) implements PaxosEffect {}
+    record StartTimer(PaxosEvent.TimeoutKind which, Duration after) implements PaxosEffect {}
 
-    record CancelTimer(PaxosEvent.Timeout which) implements PaxosEffect {}
+    record CancelTimer(PaxosEvent.TimeoutKind which) implements PaxosEffect {}
 
     /** Announces that the quorum has failed. The monitor then probes its peers again. */
     record Bootstrap(String why) implements PaxosEffect {}

@@ -20,10 +20,10 @@ public sealed interface PaxosEvent {
     record PeonInit(int epoch, int leader) implements PaxosEvent {}
 
     /** The quorum has ended. Ceph: restart. */
-    record Restart() implements PaxosEvent {}
+    record QuorumEnded() implements PaxosEvent {}
 
     /** The promise to accept no proposal number below {@code pn} has been persisted. */
-    record PnStored(long pn) implements PaxosEvent {}
+    record ProposalNumberStored(long pn) implements PaxosEvent {}
 
     /** A peon's promise has been persisted, so that the peon can reply to the leader. */
     record PromiseStored(int leader, PaxosMessage.Collect collect, long echo) implements PaxosEvent {}
@@ -43,14 +43,14 @@ public sealed interface PaxosEvent {
      * This monitor has stored the values that it lacked and that other monitors had already committed. Paxos continues
      * with the event {@code then}, if there is one.
      */
-    record ValuesStored(long lastCommitted, java.util.Optional<PaxosEvent> then) implements PaxosEvent {}
+    record CatchUpValuesStored(long lastCommitted, java.util.Optional<PaxosEvent> then) implements PaxosEvent {}
 
     record Received(int from, PaxosMessage message, LeaseTimestamps stamps) implements PaxosEvent {}
 
-    record TimedOut(Timeout which) implements PaxosEvent {}
+    record TimedOut(TimeoutKind which) implements PaxosEvent {}
 
     /** The steps of Paxos that may time out. */
-    enum Timeout {
+    enum TimeoutKind {
         /** The peons did not answer the leader's collect in time. */
         COLLECT,
         /** The peons did not accept the leader's value in time. */

@@ -1,7 +1,7 @@
 package io.spirula.mon.paxos;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mon.paxos.PaxosEvent.Timeout;
+import io.spirula.mon.paxos.PaxosEvent.TimeoutKind;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +29,7 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
         StoreTransaction promise = new StoreTransaction()
                 .put(PersistentPaxosState.PREFIX, PersistentPaxosState.LAST_PN, pn)
                 .put(PersistentPaxosState.PREFIX, PersistentPaxosState.ACCEPTED_PN, pn);
-        return List.of(new PaxosEffect.Persist(promise, new PaxosEvent.PnStored(pn)));
+        return List.of(new PaxosEffect.Persist(promise, new PaxosEvent.ProposalNumberStored(pn)));
     }
 
     List<PaxosEffect> pnStored(long pn) {
@@ -39,7 +39,8 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
         }
         List<PaxosEffect> effects = new ArrayList<>();
         toPeons(r.lead(), new PaxosMessage.Collect(pn, record().firstCommitted(), record().lastCommitted()), effects);
-        effects.add(new PaxosEffect.StartTimer(Timeout.COLLECT, paxos.settings().acceptTimeout()));
+        effects.add(
+                new PaxosEffect.StartTimer(TimeoutKind.COLLECT, paxos.settings().acceptTimeout()));
         effects.addAll(collected(r, r.lead().rank()));
         return effects;
     }
@@ -69,8 +70,8 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
         if (m.pn() < r.lead().pn()) {
             return List.of();
         }
-        PersistentPaxosState.Uncommitted theirs = m.uncommitted();
-        PersistentPaxosState.Uncommitted ours = record().uncommitted();
+        PersistentPaxosState.UncommittedValue theirs = m.uncommitted();
+        PersistentPaxosState.UncommittedValue ours = record().uncommitted();
         if (theirs != null
                 && theirs.version() == record().lastCommitted() + 1
                 && (ours == null || theirs.pn() > ours.pn())) {
@@ -95,7 +96,7 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
             return List.of();
         }
         List<PaxosEffect> effects = new ArrayList<>();
-        effects.add(new PaxosEffect.CancelTimer(Timeout.COLLECT));
+        effects.add(new PaxosEffect.CancelTimer(TimeoutKind.COLLECT));
         for (Map.Entry<Integer, PaxosPhase.CommittedRange> e : last.entrySet()) {
             long has = e.getValue().lastCommitted();
             if (has + 1 < record().firstCommitted()) {
@@ -109,7 +110,7 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
                 effects.add(new PaxosEffect.Send(e.getKey(), share, new LeaseTimestamps(now, 0)));
             }
         }
-        PersistentPaxosState.Uncommitted value = record().uncommitted();
+        PersistentPaxosState.UncommittedValue value = record().uncommitted();
         if (value != null && value.version() == record().lastCommitted() + 1) {
             effects.addAll(begin(r.lead(), value.value(), true));
         } else {
@@ -119,7 +120,7 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
     }
 
     List<PaxosEffect> propose(Bytes value) {
-        if (!(paxos.phase() instanceof PaxosPhase.Active a)) {
+        if (!(paxos.phase() instanceof PaxosPhase.IdleLeader a)) {
             throw new IllegalStateException(
                     "proposed in phase " + paxos.phase().getClass().getSimpleName());
         }
@@ -129,12 +130,12 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
     private List<PaxosEffect> begin(PaxosPhase.LeaderState lead, Bytes value, boolean previous) {
         long version = record().lastCommitted() + 1;
         paxos.become(new PaxosPhase.Updating(lead, version, value, new TreeSet<>(), previous));
-        paxos.remember(record().accepting(new PersistentPaxosState.Uncommitted(version, lead.pn(), value)));
+        paxos.remember(record().accepting(new PersistentPaxosState.UncommittedValue(version, lead.pn(), value)));
         List<PaxosEffect> effects = new ArrayList<>();
         toPeons(lead, new PaxosMessage.Begin(lead.pn(), version, value), effects);
         if (lead.quorum().size() > 1) {
-            effects.add(
-                    new PaxosEffect.StartTimer(Timeout.ACCEPT, paxos.settings().acceptTimeout()));
+            effects.add(new PaxosEffect.StartTimer(
+                    TimeoutKind.ACCEPT, paxos.settings().acceptTimeout()));
         }
         effects.add(new PaxosEffect.Persist(
                 acceptance(lead.pn(), version, value), new PaxosEvent.BeginStored(lead.pn(), version)));
@@ -175,7 +176,7 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
     }
 
     private List<PaxosEffect> commit(PaxosPhase.Updating u) {
-        paxos.become(new PaxosPhase.Writing(u.lead(), u.version(), u.value(), u.previous()));
+        paxos.become(new PaxosPhase.WritingCommit(u.lead(), u.version(), u.value(), u.previous()));
         StoreTransaction commit = new StoreTransaction();
         if (record().firstCommitted() == 0) {
             commit.put(PersistentPaxosState.PREFIX, PersistentPaxosState.FIRST_COMMITTED, u.version());
@@ -185,7 +186,7 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
                 .erase(PersistentPaxosState.PREFIX, PersistentPaxosState.PENDING_V)
                 .erase(PersistentPaxosState.PREFIX, PersistentPaxosState.PENDING_PN);
         List<PaxosEffect> effects = new ArrayList<>();
-        effects.add(new PaxosEffect.CancelTimer(Timeout.ACCEPT));
+        effects.add(new PaxosEffect.CancelTimer(TimeoutKind.ACCEPT));
         effects.add(new PaxosEffect.Persist(
                 commit, new PaxosEvent.CommitStored(u.lead().pn(), u.version())));
         return effects;
@@ -193,7 +194,7 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
 
     List<PaxosEffect> commitStored(long pn, long version) {
         paxos.committed();
-        if (!(paxos.phase() instanceof PaxosPhase.Writing w) || w.lead().pn() != pn || w.version() != version) {
+        if (!(paxos.phase() instanceof PaxosPhase.WritingCommit w) || w.lead().pn() != pn || w.version() != version) {
             return List.of(new PaxosEffect.Committed(version));
         }
         List<PaxosEffect> effects = new ArrayList<>();
@@ -206,7 +207,7 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
 
     /** Ends a proposal: grants leases for reads, and allows the next proposal. Ceph: finish_round. */
     private List<PaxosEffect> finish(PaxosPhase.LeaderState lead) {
-        paxos.become(new PaxosPhase.Active(lead));
+        paxos.become(new PaxosPhase.IdleLeader(lead));
         List<PaxosEffect> effects = new ArrayList<>(extend(lead));
         effects.add(new PaxosEffect.MayRead());
         effects.add(new PaxosEffect.MayWrite());
@@ -227,7 +228,8 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
                 effects.add(new PaxosEffect.Send(member, lease, new LeaseTimestamps(now, 0)));
             }
         }
-        effects.add(new PaxosEffect.StartTimer(Timeout.RENEW, paxos.settings().renewal()));
+        effects.add(
+                new PaxosEffect.StartTimer(TimeoutKind.RENEW, paxos.settings().renewal()));
         return effects;
     }
 
@@ -244,10 +246,11 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
         paxos.become(
                 switch (same) {
                     case PaxosPhase.Recovering p -> new PaxosPhase.Recovering(lead, p.last());
-                    case PaxosPhase.Active p -> new PaxosPhase.Active(lead);
+                    case PaxosPhase.IdleLeader p -> new PaxosPhase.IdleLeader(lead);
                     case PaxosPhase.Updating p ->
                         new PaxosPhase.Updating(lead, p.version(), p.value(), p.accepted(), p.previous());
-                    case PaxosPhase.Writing p -> new PaxosPhase.Writing(lead, p.version(), p.value(), p.previous());
+                    case PaxosPhase.WritingCommit p ->
+                        new PaxosPhase.WritingCommit(lead, p.version(), p.value(), p.previous());
                 });
     }
 
@@ -263,9 +266,9 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
         if (silent >= 0) {
             return List.of(new PaxosEffect.Bootstrap("rank " + silent + " has not acknowledged a lease in time"));
         }
-        return l instanceof PaxosPhase.Active a
+        return l instanceof PaxosPhase.IdleLeader a
                 ? extend(a.lead())
                 : List.of(new PaxosEffect.StartTimer(
-                        Timeout.RENEW, paxos.settings().renewal()));
+                        TimeoutKind.RENEW, paxos.settings().renewal()));
     }
 }

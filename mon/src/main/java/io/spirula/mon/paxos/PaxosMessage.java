@@ -23,7 +23,7 @@ public sealed interface PaxosMessage {
             long firstCommitted,
             long lastCommitted,
             SortedMap<Long, Bytes> values,
-            PersistentPaxosState.@Nullable Uncommitted uncommitted)
+            PersistentPaxosState.@Nullable UncommittedValue uncommitted)
             implements PaxosMessage {}
 
     record Begin(long pn, long version, Bytes value) implements PaxosMessage {}

@@ -24,7 +24,7 @@ final class PaxosMessageCodec {
                 wire(epoch, MonPaxos.COLLECT, m.firstCommitted(), m.lastCommitted(), m.pn(), 0, stamps, Map.of());
             case PaxosMessage.Last m -> {
                 TreeMap<Long, Bytes> values = new TreeMap<>(m.values());
-                PersistentPaxosState.Uncommitted u = m.uncommitted();
+                PersistentPaxosState.UncommittedValue u = m.uncommitted();
                 if (u != null) {
                     values.put(u.version(), u.value());
                 }
@@ -88,7 +88,7 @@ final class PaxosMessageCodec {
                         values,
                         value == null
                                 ? null
-                                : new PersistentPaxosState.Uncommitted(
+                                : new PersistentPaxosState.UncommittedValue(
                                         m.lastCommitted() + 1, m.uncommittedProposal(), value));
             }
             case MonPaxos.BEGIN -> {

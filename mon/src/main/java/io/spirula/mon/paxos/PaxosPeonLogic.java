@@ -1,7 +1,7 @@
 package io.spirula.mon.paxos;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mon.paxos.PaxosEvent.Timeout;
+import io.spirula.mon.paxos.PaxosEvent.TimeoutKind;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ record PaxosPeonLogic(Paxos paxos, long now) {
                 lacking,
                 record().uncommitted());
         return List.of(
-                new PaxosEffect.StartTimer(Timeout.LEASE, paxos.settings().leaseTimeout()),
+                new PaxosEffect.StartTimer(TimeoutKind.LEASE, paxos.settings().leaseTimeout()),
                 new PaxosEffect.Send(e.leader(), last, new LeaseTimestamps(now, e.echo())));
     }
 
@@ -70,7 +70,7 @@ record PaxosPeonLogic(Paxos paxos, long now) {
                     "the leader proposes version " + m.version() + ", we have " + record().lastCommitted()));
         }
         dropLease(from);
-        paxos.remember(record().accepting(new PersistentPaxosState.Uncommitted(m.version(), m.pn(), m.value())));
+        paxos.remember(record().accepting(new PersistentPaxosState.UncommittedValue(m.version(), m.pn(), m.value())));
         return List.of(new PaxosEffect.Persist(
                 PaxosLeaderLogic.acceptance(m.pn(), m.version(), m.value()),
                 new PaxosEvent.AcceptStored(from, m.pn(), m.version(), stamps.sent())));
@@ -93,7 +93,8 @@ record PaxosPeonLogic(Paxos paxos, long now) {
         }
         paxos.become(new PaxosPhase.Following(from, m.until()));
         List<PaxosEffect> effects = new ArrayList<>();
-        effects.add(new PaxosEffect.StartTimer(Timeout.LEASE, paxos.settings().leaseTimeout()));
+        effects.add(
+                new PaxosEffect.StartTimer(TimeoutKind.LEASE, paxos.settings().leaseTimeout()));
         PaxosMessage ack = new PaxosMessage.LeaseAck(record().firstCommitted(), record().lastCommitted());
         effects.add(new PaxosEffect.Send(from, ack, new LeaseTimestamps(now, stamps.sent())));
         if (paxos.isReadable()) {

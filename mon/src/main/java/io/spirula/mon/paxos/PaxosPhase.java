@@ -24,8 +24,8 @@ public sealed interface PaxosPhase {
      * @param pn the leader's proposal number
      * @param leases the leases, which change with every reply
      */
-    record LeaderState(int rank, long pn, SortedSet<Integer> quorum, Leases leases) {
-        LeaderState with(Leases newLeases) {
+    record LeaderState(int rank, long pn, SortedSet<Integer> quorum, PeonLeaseTracker leases) {
+        LeaderState with(PeonLeaseTracker newLeases) {
             return new LeaderState(rank, pn, quorum, newLeases);
         }
 
@@ -41,7 +41,7 @@ public sealed interface PaxosPhase {
     record Recovering(LeaderState lead, SortedMap<Integer, CommittedRange> last) implements Leading {}
 
     /** No value is in progress, and one may be proposed. Ceph: STATE_ACTIVE. */
-    record Active(LeaderState lead) implements Leading {}
+    record IdleLeader(LeaderState lead) implements Leading {}
 
     /**
      * A value has been proposed and is being accepted. Ceph: STATE_UPDATING and STATE_UPDATING_PREVIOUS.
@@ -56,7 +56,7 @@ public sealed interface PaxosPhase {
      * All members have accepted the value, and this leader is writing the commit to its store. Ceph: STATE_WRITING and
      * STATE_WRITING_PREVIOUS.
      */
-    record Writing(LeaderState lead, long version, Bytes value, boolean previous) implements Leading {}
+    record WritingCommit(LeaderState lead, long version, Bytes value, boolean previous) implements Leading {}
 
     /**
      * This monitor is a peon. Ceph: STATE_RECOVERING, STATE_ACTIVE and STATE_UPDATING of a peon.

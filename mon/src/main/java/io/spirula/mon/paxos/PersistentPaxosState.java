@@ -16,7 +16,7 @@ public record PersistentPaxosState(
         long lastCommitted,
         long acceptedPn,
         long lastPn,
-        @Nullable Uncommitted uncommitted) {
+        @Nullable UncommittedValue uncommitted) {
     public static final String PREFIX = "paxos";
     public static final String FIRST_COMMITTED = "first_committed";
     public static final String LAST_COMMITTED = "last_committed";
@@ -26,7 +26,7 @@ public record PersistentPaxosState(
     public static final String PENDING_PN = "pending_pn";
 
     /** An accepted value with its version and its proposal number. */
-    public record Uncommitted(long version, long pn, Bytes value) {}
+    public record UncommittedValue(long version, long pn, Bytes value) {}
 
     public static PersistentPaxosState load(KeyValueStore store) {
         long last = store.number(PREFIX, LAST_COMMITTED);
@@ -37,7 +37,7 @@ public record PersistentPaxosState(
                 last,
                 store.number(PREFIX, ACCEPTED_PN),
                 store.number(PREFIX, LAST_PN),
-                value == null ? null : new Uncommitted(pendingVersion, store.number(PREFIX, PENDING_PN), value));
+                value == null ? null : new UncommittedValue(pendingVersion, store.number(PREFIX, PENDING_PN), value));
     }
 
     /**
@@ -57,7 +57,7 @@ public record PersistentPaxosState(
         return new PersistentPaxosState(firstCommitted, lastCommitted, pn, pn, uncommitted);
     }
 
-    PersistentPaxosState accepting(@Nullable Uncommitted value) {
+    PersistentPaxosState accepting(@Nullable UncommittedValue value) {
         return new PersistentPaxosState(firstCommitted, lastCommitted, acceptedPn, lastPn, value);
     }
 }

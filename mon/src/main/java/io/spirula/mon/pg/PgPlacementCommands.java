@@ -4,12 +4,12 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 import static io.spirula.common.control.CommandPreconditions.requireSure;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
@@ -44,47 +44,48 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         commands.on("pg repeer", this::repeer);
     }
 
-    private PgId pg(CommandCall call) {
+    private PgId pg(CommandInvocation call) {
         PgId pg = PgId.parse(call.string("pgid"));
         refuseIf(!PoolLookup.containsPg(osdmap.pendingMap(), pg), Errno.ENOENT, "pg " + pg + " does not exist");
         return pg;
     }
 
-    private List<Integer> osds(CommandCall call) {
+    private List<Integer> osds(CommandInvocation call) {
         List<Integer> osds = new ArrayList<>();
         invalidIf(call.has("id") && call.strings("id").isEmpty(), "bad or missing field 'id'");
         for (String text : call.strings("id")) {
-            int osd = text.equals("-1") ? -1 : OsdIds.parse(text);
+            int osd = text.equals("-1") ? -1 : OsdIdParser.parse(text);
             osds.add(osd < 0 ? osd : existing(osd));
         }
         return osds;
     }
 
-    private Outcome clear(CommandCall call, String mapping, BiConsumer<OsdMapIncremental.Builder, PgId> removal) {
+    private CommandHandlerResult clear(
+            CommandInvocation call, String mapping, BiConsumer<OsdMapIncremental.Builder, PgId> removal) {
         PgId pg = pg(call);
         osdmap.change(inc -> removal.accept(inc, pg));
-        return Outcome.committed("clear " + pg + " " + mapping + " mapping");
+        return CommandHandlerResult.committed("clear " + pg + " " + mapping + " mapping");
     }
 
-    private Outcome pgTemp(CommandCall call) {
+    private CommandHandlerResult pgTemp(CommandInvocation call) {
         PgId pg = pg(call);
         List<Integer> acting = osds(call);
         osdmap.change(inc -> inc.putPgTemp(pg, acting));
         if (acting.isEmpty()) {
-            return Outcome.committed("done cleaning up pg_temp of " + pg);
+            return CommandHandlerResult.committed("done cleaning up pg_temp of " + pg);
         }
-        return Outcome.committed("set " + pg + " pg_temp mapping to " + OsdIds.members(acting));
+        return CommandHandlerResult.committed("set " + pg + " pg_temp mapping to " + OsdIdParser.members(acting));
     }
 
-    private Outcome primaryTemp(CommandCall call) {
+    private CommandHandlerResult primaryTemp(CommandInvocation call) {
         long wanted = call.integer("id", -1);
         int osd = (int) wanted;
         PgId pg = pg(call);
         if (wanted >= 0 && (osd != wanted || !osdmap.pendingMap().exists(osd))) {
-            return Outcome.refused(Errno.ENOENT, "osd." + wanted + " does not exist");
+            return CommandHandlerResult.refused(Errno.ENOENT, "osd." + wanted + " does not exist");
         }
         osdmap.change(inc -> inc.putPrimaryTemp(pg, osd));
-        return Outcome.committed("set " + pg + " primary_temp mapping to " + osd);
+        return CommandHandlerResult.committed("set " + pg + " primary_temp mapping to " + osd);
     }
 
     private void requireUpmapClients(String what) {
@@ -96,12 +97,13 @@ public record PgPlacementCommands(OsdmapService osdmap) {
                         + ". Try 'ceph osd set-require-min-compat-client luminous' before using the new interface");
     }
 
-    private Outcome upmap(CommandCall call) {
+    private CommandHandlerResult upmap(CommandInvocation call) {
         requireUpmapClients("pg-upmap");
         PgId pg = pg(call);
         PgPool pool = Objects.requireNonNull(osdmap.pendingMap().pool(pg.pool()));
         int size = pool.size();
-        List<Integer> wanted = call.strings("id").stream().map(OsdIds::parse).toList();
+        List<Integer> wanted =
+                call.strings("id").stream().map(OsdIdParser::parse).toList();
         invalidIf(wanted.size() > size, "num of osds (" + wanted.size() + ") > pool size (" + size + ")");
         List<Integer> target = new ArrayList<>();
         StringBuilder text = new StringBuilder();
@@ -116,13 +118,14 @@ public record PgPlacementCommands(OsdmapService osdmap) {
                 target.size() < pool.minSize(),
                 text + "num of osds (" + target.size() + ") < pool min size (" + pool.minSize() + ")");
         osdmap.change(inc -> inc.putPgUpmap(pg, target));
-        return Outcome.committed(text + "set " + pg + " pg_upmap mapping to " + OsdIds.members(target));
+        return CommandHandlerResult.committed(
+                text + "set " + pg + " pg_upmap mapping to " + OsdIdParser.members(target));
     }
 
-    private Outcome upmapItems(CommandCall call) {
+    private CommandHandlerResult upmapItems(CommandInvocation call) {
         requireUpmapClients("pg-upmap");
         PgId pg = pg(call);
-        List<Integer> ids = call.strings("id").stream().map(OsdIds::parse).toList();
+        List<Integer> ids = call.strings("id").stream().map(OsdIdParser::parse).toList();
         int size = Objects.requireNonNull(osdmap.pendingMap().pool(pg.pool())).size();
         invalidIf(ids.size() % 2 != 0, "you must specify pairs of osd ids to be remapped");
         invalidIf(ids.size() / 2 > size, "num of osd pairs (" + ids.size() / 2 + ") > pool size (" + size + ")");
@@ -140,8 +143,8 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         }
         invalidIf(items.isEmpty(), text + "no valid upmap items(pairs) is specified");
         osdmap.change(inc -> inc.putPgUpmapItems(pg, items));
-        String shown = CommandOutputs.joined(Json.list(items, i -> i.from() + "->" + i.to()));
-        return Outcome.committed(text + "set " + pg + " pg_upmap_items mapping to [" + shown + "]");
+        String shown = CommandOutputFormats.joined(Json.list(items, i -> i.from() + "->" + i.to()));
+        return CommandHandlerResult.committed(text + "set " + pg + " pg_upmap_items mapping to [" + shown + "]");
     }
 
     private int existing(int osd) {
@@ -149,7 +152,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         return osd;
     }
 
-    private Outcome forceCreate(CommandCall call) {
+    private CommandHandlerResult forceCreate(CommandInvocation call) {
         PgId pg = PgId.parse(call.string("pgid"));
         refuseIf(!PoolLookup.containsPg(osdmap.pendingMap(), pg), Errno.ENOENT, "pg " + pg + " should not exist");
         requireSure(
@@ -159,25 +162,25 @@ public record PgPlacementCommands(OsdmapService osdmap) {
                         + " copies of the PG are in fact lost and you are willing to accept that the data is"
                         + " permanently destroyed.  Pass --yes-i-really-mean-it to proceed.");
         return osdmap.createAgain(pg)
-                ? Outcome.committed("pg " + pg + " now creating, ok")
-                : Outcome.text("pg " + pg + " already creating");
+                ? CommandHandlerResult.committed("pg " + pg + " now creating, ok")
+                : CommandHandlerResult.text("pg " + pg + " already creating");
     }
 
     /**
      * Handles {@code pg repeer}: makes a placement group peer again by a temporary change of its primary or acting set.
      */
-    private Outcome repeer(CommandCall call) {
+    private CommandHandlerResult repeer(CommandInvocation call) {
         PgId pg = PgId.parse(call.string("pgid"));
         OsdMap map = osdmap.pendingMap();
         refuseIf(!PoolLookup.containsPg(map, pg), Errno.ENOENT, "pg '" + pg + "' does not exist");
         UpActing where = map.pgToUpActing(pg);
         if (where.acting().isEmpty() || where.acting().equals(map.pgTemp().get(pg))) {
-            return Outcome.refused(Errno.EAGAIN, "pg '" + pg + "' is remapped already");
+            return CommandHandlerResult.refused(Errno.EAGAIN, "pg '" + pg + "' is remapped already");
         }
         List<Integer> fewer = where.acting().stream()
                 .filter(osd -> osd == where.actingPrimary())
                 .toList();
         osdmap.change(inc -> inc.putPgTemp(pg, fewer));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

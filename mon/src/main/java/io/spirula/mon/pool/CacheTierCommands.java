@@ -2,8 +2,8 @@ package io.spirula.mon.pool;
 
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
@@ -20,36 +20,39 @@ public record CacheTierCommands(OsdmapService osdmap) {
         commands.on("osd tier rm", this::remove);
         commands.on(
                 "osd tier cache-mode",
-                c -> Outcome.refused(Errno.EINVAL, "pool '" + pool(c, "pool") + "' is not a tier"));
+                c -> CommandHandlerResult.refused(Errno.EINVAL, "pool '" + pool(c, "pool") + "' is not a tier"));
         commands.on("osd tier set-overlay", this::setOverlay);
         commands.on("osd tier rm-overlay", this::removeOverlay);
     }
 
-    private String pool(CommandCall call, String argument) {
+    private String pool(CommandInvocation call, String argument) {
         String name = call.string(argument);
-        refuseIf(osdmap.map().poolId(name) < 0, Errno.ENOENT, "unrecognized pool '" + CommandCall.shown(name) + "'");
+        refuseIf(
+                osdmap.map().poolId(name) < 0,
+                Errno.ENOENT,
+                "unrecognized pool '" + CommandInvocation.shown(name) + "'");
         return name;
     }
 
-    private Outcome refuse(CommandCall call) {
+    private CommandHandlerResult refuse(CommandInvocation call) {
         pool(call, "pool");
         pool(call, "tierpool");
-        return Outcome.refused(Errno.EOPNOTSUPP, "cache tiering is not supported by this cluster");
+        return CommandHandlerResult.refused(Errno.EOPNOTSUPP, "cache tiering is not supported by this cluster");
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         String pool = pool(call, "pool");
-        return Outcome.text(
+        return CommandHandlerResult.text(
                 "pool '" + pool(call, "tierpool") + "' is now (or already was) not a tier of '" + pool + "'");
     }
 
-    private Outcome setOverlay(CommandCall call) {
+    private CommandHandlerResult setOverlay(CommandInvocation call) {
         String pool = pool(call, "pool");
-        return Outcome.refused(
+        return CommandHandlerResult.refused(
                 Errno.EINVAL, "tier pool '" + pool(call, "overlaypool") + "' is not a tier of '" + pool + "'");
     }
 
-    private Outcome removeOverlay(CommandCall call) {
-        return Outcome.text("there is now (or already was) no overlay for '" + pool(call, "pool") + "'");
+    private CommandHandlerResult removeOverlay(CommandInvocation call) {
+        return CommandHandlerResult.text("there is now (or already was) no overlay for '" + pool(call, "pool") + "'");
     }
 }

@@ -4,13 +4,13 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.IgnoredArguments;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.IgnoredCommandArguments;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.ErasureCodeProfile;
@@ -33,20 +33,21 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         commands.on("osd erasure-code-profile ls", this::list);
     }
 
-    private Outcome list(CommandCall call) {
-        return CommandOutputs.lines(call, osdmap.map().erasureCodeProfiles().keySet());
+    private CommandHandlerResult list(CommandInvocation call) {
+        return CommandOutputFormats.lines(
+                call, osdmap.map().erasureCodeProfiles().keySet());
     }
 
-    private Outcome get(CommandCall call) {
+    private CommandHandlerResult get(CommandInvocation call) {
         String name = call.string("name");
         NavigableMap<String, String> profile =
                 orMissing(osdmap.map().erasureCodeProfiles().get(name), "unknown erasure code profile '" + name + "'");
         StringBuilder text = new StringBuilder();
         profile.forEach((k, v) -> text.append(k + "=" + v + "\n"));
-        return CommandOutputs.of(call, text::toString, () -> CommandOutputs.object(profile));
+        return CommandOutputFormats.of(call, text::toString, () -> CommandOutputFormats.object(profile));
     }
 
-    private Outcome set(CommandCall call) {
+    private CommandHandlerResult set(CommandInvocation call) {
         String name = call.string("name");
         invalidIf(name.isEmpty(), "(22) Invalid argument");
         NavigableMap<String, String> wanted = ErasureCodeProfile.settings(call.strings("profile"));
@@ -54,7 +55,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         List<String> given = List.copyOf(wanted.keySet());
         for (String key : wanted.keySet()) {
             if (key.startsWith("ruleset-")) {
-                return Outcome.refused(
+                return CommandHandlerResult.refused(
                         Errno.EINVAL,
                         "property '" + key + "' is no longer supported; try 'crush-" + key.substring(8) + "' instead");
             }
@@ -74,14 +75,14 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         NavigableMap<String, String> known = completed(name);
         List<String> idle = given.stream().filter(key -> !checked.uses(key)).toList();
         if (profile.equals(known)) {
-            return IgnoredArguments.withNotice(Outcome.text(""), idle);
+            return IgnoredCommandArguments.withNotice(CommandHandlerResult.text(""), idle);
         }
         if (known != null && !force) {
-            return Outcome.refused(
+            return CommandHandlerResult.refused(
                     Errno.EPERM,
                     "will not override erasure code profile " + name + " because the existing profile "
-                            + CommandOutputs.braced(known) + " is different from the proposed profile "
-                            + CommandOutputs.braced(profile));
+                            + CommandOutputFormats.braced(known) + " is different from the proposed profile "
+                            + CommandOutputFormats.braced(profile));
         }
         String using = poolsUsing(name);
         refuseIf(
@@ -90,7 +91,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
                 using + " pool(s) are using the erasure code profile '" + name
                         + "' and could not be read with another code; only its crush-* settings can change");
         osdmap.change(inc -> inc.putErasureCodeProfile(name, profile));
-        return IgnoredArguments.withNotice(Outcome.committed(""), idle);
+        return IgnoredCommandArguments.withNotice(CommandHandlerResult.committed(""), idle);
     }
 
     /** Returns the profile settings that may affect the encoding of chunks: all except {@code crush-*}. */
@@ -127,18 +128,18 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         String domain = profile.getOrDefault("crush-failure-domain", "");
         invalidIf(
                 !domain.isEmpty() && osdmap.pendingMap().crushMap().typeId(domain) < 0,
-                "erasure-code-profile " + CommandOutputs.braced(profile) + " contains an invalid failure-domain \""
-                        + domain + "\"");
+                "erasure-code-profile " + CommandOutputFormats.braced(profile)
+                        + " contains an invalid failure-domain \"" + domain + "\"");
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         String name = call.string("name");
         if (!osdmap.pendingMap().erasureCodeProfiles().containsKey(name)) {
-            return Outcome.text("erasure-code-profile " + name + " does not exist");
+            return CommandHandlerResult.text("erasure-code-profile " + name + " does not exist");
         }
         String using = poolsUsing(name);
         refuseIf(!using.isEmpty(), Errno.EBUSY, using + " pool(s) are using the erasure code profile '" + name + "'");
         osdmap.change(inc -> inc.removeErasureCodeProfile(name));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 }

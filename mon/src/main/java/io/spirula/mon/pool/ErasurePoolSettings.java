@@ -4,8 +4,8 @@ import static io.spirula.common.config.MonConf.OSD_POOL_ERASURE_CODE_STRIPE_UNIT
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -31,7 +31,7 @@ record ErasurePoolSettings(
      * @param call the command that creates the pool
      * @throws CommandException if the settings are invalid
      */
-    static ErasurePoolSettings of(CommandCall call, OsdMap map, PendingCrushEditor crush, Config config) {
+    static ErasurePoolSettings of(CommandInvocation call, OsdMap map, PendingCrushEditor crush, Config config) {
         String pool = call.string("pool");
         String profileName = call.string("erasure_code_profile", ErasureCodeProfile.DEFAULT);
         String rule = call.string("rule", "");

@@ -5,6 +5,7 @@ import static io.spirula.common.config.MonConf.MON_MAX_POOL_PG_NUM;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandException;
 import io.spirula.common.config.Config;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;

@@ -5,11 +5,11 @@ import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 import static io.spirula.common.control.CommandPreconditions.requireSure;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -38,13 +38,13 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
         commands.on("osd pool application get", this::getApplications);
     }
 
-    private Outcome enableApplication(CommandCall call) {
+    private CommandHandlerResult enableApplication(CommandInvocation call) {
         String name = call.string("pool");
         PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         String app = call.string("app");
         invalidIf(app.isEmpty(), "application name must be provided");
         if (pool.applications().containsKey(app)) {
-            return Outcome.text("enabled application '" + app + "' on pool '" + name + "'");
+            return CommandHandlerResult.text("enabled application '" + app + "' on pool '" + name + "'");
         }
         refuseIf(
                 !pool.applications().isEmpty() && !call.flag("yes_i_really_mean_it"),
@@ -52,10 +52,10 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
                 "Are you SURE? Pool '" + name
                         + "' already has an enabled application; pass --yes-i-really-mean-it to proceed anyway");
         put(name, app, Collections.emptyNavigableMap());
-        return Outcome.committed("enabled application '" + app + "' on pool '" + name + "'");
+        return CommandHandlerResult.committed("enabled application '" + app + "' on pool '" + name + "'");
     }
 
-    private Outcome disableApplication(CommandCall call) {
+    private CommandHandlerResult disableApplication(CommandInvocation call) {
         String name = call.string("pool");
         PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         String app = call.string("app");
@@ -64,10 +64,10 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
                 "Are you SURE? Disabling an application within a pool might result in loss of application"
                         + " functionality; pass --yes-i-really-mean-it to proceed anyway");
         if (!pool.applications().containsKey(app)) {
-            return Outcome.text("application '" + app + "' is not enabled on pool '" + name + "'");
+            return CommandHandlerResult.text("application '" + app + "' is not enabled on pool '" + name + "'");
         }
         put(name, app, null);
-        return Outcome.committed("disable application '" + app + "' on pool '" + name + "'");
+        return CommandHandlerResult.committed("disable application '" + app + "' on pool '" + name + "'");
     }
 
     private NavigableMap<String, String> application(PgPool pool, String name, String app) {
@@ -75,7 +75,7 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
                 pool.applications().get(app), "application '" + app + "' is not enabled on pool '" + name + "'");
     }
 
-    private Outcome changeApplicationKey(CommandCall call, boolean set) {
+    private CommandHandlerResult changeApplicationKey(CommandInvocation call, boolean set) {
         String name = call.string("pool");
         PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         String app = call.string("app");
@@ -83,20 +83,21 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
         String value = set ? call.string("value") : "";
         TreeMap<String, String> keys = new TreeMap<>(application(pool, name, app));
         if (!set && !keys.containsKey(key)) {
-            return Outcome.text("application '" + app + "' on pool '" + name + "' does not have key '" + key + "'");
+            return CommandHandlerResult.text(
+                    "application '" + app + "' on pool '" + name + "' does not have key '" + key + "'");
         }
         if (set && app.equals("spirula") && NUMERIC_KEYS.contains(key) && !value.matches("[0-9]{1,18}")) {
-            return Outcome.refused(Errno.EINVAL, "key '" + key + "' needs a number, not '" + value + "'");
+            return CommandHandlerResult.refused(Errno.EINVAL, "key '" + key + "' needs a number, not '" + value + "'");
         }
         keys.compute(key, (_, _) -> set ? value : null);
         put(name, app, Collections.unmodifiableNavigableMap(keys));
-        return Outcome.committed(
+        return CommandHandlerResult.committed(
                 set
                         ? "set application '" + app + "' key '" + key + "' to '" + value + "' on pool '" + name + "'"
                         : "removed application '" + app + "' key '" + key + "' on pool '" + name + "'");
     }
 
-    private Outcome getApplications(CommandCall call) {
+    private CommandHandlerResult getApplications(CommandInvocation call) {
         OsdMap map = osdmap.map();
         String app = call.string("app");
         String key = call.string("key");
@@ -113,15 +114,15 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
         NavigableMap<String, String> keys =
                 orMissing(pool.applications().get(app), "pool '" + name + "' has no application '" + app + "'");
         if (!call.has("key")) {
-            return Json.answer(call, CommandOutputs.object(keys));
+            return Json.answer(call, CommandOutputFormats.object(keys));
         }
         String missing = "application '" + app + "' on pool '" + name + "' does not have key '" + key + "'";
-        return Outcome.output(orMissing(keys.get(key), missing) + "\n");
+        return CommandHandlerResult.output(orMissing(keys.get(key), missing) + "\n");
     }
 
     private static Json applications(PgPool pool) {
         Json apps = Json.object();
-        pool.applications().forEach((app, keys) -> apps.put(app, CommandOutputs.object(keys)));
+        pool.applications().forEach((app, keys) -> apps.put(app, CommandOutputFormats.object(keys)));
         return apps;
     }
 

@@ -4,15 +4,15 @@ import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_DELETE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_MIN_SIZE;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PoolLookup;
-import io.spirula.common.control.ReadBalance;
+import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -22,7 +22,7 @@ import io.spirula.mon.osdmap.OsdmapService;
 import java.util.Objects;
 
 /** The commands that list, rename and remove pools. Replies and limits follow Ceph's mon/OSDMonitor.cc. */
-public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config config, ReadBalance readBalance) {
+public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config config, ReadBalanceScore readBalance) {
     public void register(CommandCatalog commands) {
         commands.on("osd pool ls", this::list);
         commands.on("osd lspools", this::listPools);
@@ -30,12 +30,12 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
         commands.on("osd pool rename", this::rename);
     }
 
-    private Outcome list(CommandCall call) {
+    private CommandHandlerResult list(CommandInvocation call) {
         OsdMap map = osdmap.map();
         if (!call.string("detail", "").equals("detail")) {
-            return CommandOutputs.lines(call, Json.list(map.pools().keySet(), map::poolName));
+            return CommandOutputFormats.lines(call, Json.list(map.pools().keySet(), map::poolName));
         }
-        return CommandOutputs.of(
+        return CommandOutputFormats.of(
                 call, () -> map.printPools() + "\n", () -> Json.list(map.pools().keySet(), id -> json(map, id)));
     }
 
@@ -49,20 +49,21 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
         });
     }
 
-    private Outcome listPools(CommandCall call) {
+    private CommandHandlerResult listPools(CommandInvocation call) {
         OsdMap map = osdmap.map();
         if (call.format().equals("plain")) {
-            return CommandOutputs.lines(call, Json.list(map.poolNames().keySet(), id -> id + " " + map.poolName(id)));
+            return CommandOutputFormats.lines(
+                    call, Json.list(map.poolNames().keySet(), id -> id + " " + map.poolName(id)));
         }
-        return Json.answer(call, CommandOutputs.pairs(map.poolNames(), "poolnum", "poolname"));
+        return Json.answer(call, CommandOutputFormats.pairs(map.poolNames(), "poolnum", "poolname"));
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         String name = call.string("pool");
         String again = call.string("pool2");
         long id = osdmap.pendingMap().poolId(name);
         if (id < 0) {
-            return Outcome.text("pool '" + name + "' does not exist");
+            return CommandHandlerResult.text("pool '" + name + "' does not exist");
         }
         boolean sure = again.equals(name)
                 && (call.flag("yes_i_really_really_mean_it") || call.flag("yes_i_really_really_mean_it_not_faking"));
@@ -83,23 +84,23 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
                 Errno.EPERM,
                 "pool deletion is disabled; you must unset nodelete flag for the pool first");
         osdmap.change(inc -> inc.removePool(id));
-        return Outcome.committed("pool '" + name + "' removed");
+        return CommandHandlerResult.committed("pool '" + name + "' removed");
     }
 
-    private Outcome rename(CommandCall call) {
+    private CommandHandlerResult rename(CommandInvocation call) {
         String from = call.string("srcpool");
         String to = call.string("destpool");
         OsdMap map = osdmap.pendingMap();
         long id = map.poolId(from);
         if (id < 0) {
             return map.poolId(to) >= 0
-                    ? Outcome.text(
+                    ? CommandHandlerResult.text(
                             "pool '" + from + "' does not exist; pool '" + to + "' does -- assuming successful rename")
-                    : Outcome.refused(Errno.ENOENT, "unrecognized pool '" + from + "'");
+                    : CommandHandlerResult.refused(Errno.ENOENT, "unrecognized pool '" + from + "'");
         }
         refuseIf(map.poolId(to) >= 0, Errno.EEXIST, "pool '" + to + "' already exists");
         osdmap.change(inc -> inc.putPoolName(id, to));
-        return Outcome.committed("pool '" + from + "' renamed to '" + to + "'");
+        return CommandHandlerResult.committed("pool '" + from + "' renamed to '" + to + "'");
     }
 
     /**

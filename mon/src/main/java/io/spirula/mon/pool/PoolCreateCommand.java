@@ -16,10 +16,10 @@ import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_TYPE;
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.IgnoredArguments;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.IgnoredCommandArguments;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -44,7 +44,7 @@ public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, 
     private static final List<String> TEXTS =
             List.of("pool_type", "pool", "rule", "erasure_code_profile", "autoscale_mode");
 
-    public Outcome handle(CommandCall call) {
+    public CommandHandlerResult handle(CommandInvocation call) {
         requireTypes(call);
         String name = call.string("pool");
         OsdMap map = osdmap.pendingMap();
@@ -54,10 +54,10 @@ public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, 
         PgPool existing = map.pool(map.poolId(name));
         if (existing != null) {
             return erasure != existing.isErasure()
-                    ? Outcome.refused(Errno.EINVAL, "pool '" + name + "' cannot change to type " + type)
-                    : Outcome.text("pool '" + name + "' already exists");
+                    ? CommandHandlerResult.refused(Errno.EINVAL, "pool '" + name + "' cannot change to type " + type)
+                    : CommandHandlerResult.text("pool '" + name + "' already exists");
         }
-        invalidIf(!erasure && !type.equals("replicated"), "unknown pool type '" + CommandCall.shown(type) + "'");
+        invalidIf(!erasure && !type.equals("replicated"), "unknown pool type '" + CommandInvocation.shown(type) + "'");
         invalidIf(name.isEmpty(), "(22) Invalid argument");
         invalidIf(expectedObjects(call) < 0, "'expected_num_objects' must be non-negative");
         ErasurePoolSettings coded = erasure ? ErasurePoolSettings.of(call, map, crush, config) : null;
@@ -73,19 +73,19 @@ public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, 
         }
         osdmap.change(inc -> inc.createPool(map.poolMax() + 1L, name, complete));
         boolean otherSize = call.integer("size", 0) != 0 && call.integer("size", 0) != pool.size();
-        return IgnoredArguments.withNotice(
-                Outcome.committed("pool '" + name + "' created"), otherSize ? List.of("size") : List.of());
+        return IgnoredCommandArguments.withNotice(
+                CommandHandlerResult.committed("pool '" + name + "' created"), otherSize ? List.of("size") : List.of());
     }
 
     /** Refuses arguments of a wrong type before anything else is checked. */
-    private static void requireTypes(CommandCall call) {
+    private static void requireTypes(CommandInvocation call) {
         NUMBERS.forEach(number -> call.integer(number, 0));
         TEXTS.forEach(call::string);
         call.real("target_size_ratio", 0);
         call.flag("bulk");
     }
 
-    private int size(CommandCall call, CrushMap crush, int rule) {
+    private int size(CommandInvocation call, CrushMap crush, int rule) {
         long wanted = call.integer("size", 0);
         long size = wanted == 0 ? config.get(OSD_POOL_DEFAULT_SIZE) : wanted;
         PoolCrushRuleValidator.require(crush, PgPool.REPLICATED, rule, size);
@@ -100,7 +100,7 @@ public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, 
      *
      * @param coded the settings derived from the erasure code profile; null for a replicated pool
      */
-    private PgPool newPool(CommandCall call, @Nullable ErasurePoolSettings coded, OsdMap map) {
+    private PgPool newPool(CommandInvocation call, @Nullable ErasurePoolSettings coded, OsdMap map) {
         int ruleId = coded == null ? rule(call, map) : 0;
         int pgNum = checkedPgNum(call, "pg_num", config.get(OSD_POOL_DEFAULT_PG_NUM));
         int pgpNum = checkedPgNum(call, "pgp_num", defaultPgpNum(pgNum));
@@ -151,7 +151,7 @@ public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, 
      * Returns the argument {@code expected_num_objects} of {@code osd pool create}. A replicated pool needs no erasure
      * code profile, so its positional arguments shift and the number may arrive in the argument {@code rule}.
      */
-    private static long expectedObjects(CommandCall call) {
+    private static long expectedObjects(CommandInvocation call) {
         return call.has("erasure_code_profile")
                         && call.has("rule")
                         && !call.string("pool_type").equals("erasure")
@@ -159,7 +159,7 @@ public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, 
                 : call.integer("expected_num_objects", 0);
     }
 
-    private int checkedPgNum(CommandCall call, String argument, long fallback) {
+    private int checkedPgNum(CommandInvocation call, String argument, long fallback) {
         long given = call.integer(argument, 0);
         long wanted = given == 0 ? fallback : given;
         new PgNumChanges(config).checkRange(argument, wanted);
@@ -171,7 +171,7 @@ public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, 
         return configured == 0 ? pgNum : configured;
     }
 
-    private int rule(CommandCall call, OsdMap map) {
+    private int rule(CommandInvocation call, OsdMap map) {
         CrushMap crush = map.crushMap();
         // In the short form for replicated pools, the rule takes the place of the profile's name.
         String name = call.string("erasure_code_profile", call.string("rule", ""));

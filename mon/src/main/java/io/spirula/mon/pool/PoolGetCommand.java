@@ -1,9 +1,9 @@
 package io.spirula.mon.pool;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -38,7 +38,7 @@ public record PoolGetCommand(OsdmapService osdmap) {
             "dedup_cdc_chunk_size",
             "pg_num_max");
 
-    public Outcome handle(CommandCall call) {
+    public CommandHandlerResult handle(CommandInvocation call) {
         OsdMap map = osdmap.map();
         String name = call.string("pool");
         PoolLookup.PoolWithId named = PoolLookup.named(map, name);
@@ -50,19 +50,23 @@ public record PoolGetCommand(OsdmapService osdmap) {
         } else if (all.containsKey(variable)) {
             shown.put(variable, all.get(variable));
         } else if (PoolOptions.KEYS.contains(variable)) {
-            return Outcome.refused(Errno.ENOENT, "option '" + variable + "' is not set on pool '" + name + "'");
+            return CommandHandlerResult.refused(
+                    Errno.ENOENT, "option '" + variable + "' is not set on pool '" + name + "'");
         } else if (variable.equals("erasure_code_profile") || variable.equals("allow_ec_overwrites")) {
-            return Outcome.refused(Errno.EACCES, "pool '" + name + "' is not a erasure pool: variable not applicable");
+            return CommandHandlerResult.refused(
+                    Errno.EACCES, "pool '" + name + "' is not a erasure pool: variable not applicable");
         } else if (!PoolSetCommand.TIERS.contains(variable)) {
-            return Outcome.refused(Errno.EINVAL, "pool '" + name + "': invalid variable: '" + variable + "'");
+            return CommandHandlerResult.refused(
+                    Errno.EINVAL, "pool '" + name + "': invalid variable: '" + variable + "'");
         } else {
-            return Outcome.refused(Errno.EACCES, "pool '" + name + "' is not a tier pool: variable not applicable");
+            return CommandHandlerResult.refused(
+                    Errno.EACCES, "pool '" + name + "' is not a tier pool: variable not applicable");
         }
         if (call.format().equals("plain")) {
             StringBuilder out = new StringBuilder();
             shown.forEach((key, value) ->
                     out.append(key).append(": ").append(plain(key, value)).append('\n'));
-            return Outcome.output(out.toString());
+            return CommandHandlerResult.output(out.toString());
         }
         if (variable.equals("all")) { // Ceph 20 has these settings, which Spirula's monitors never turn on.
             shown.put("eio", false);
@@ -71,7 +75,8 @@ public record PoolGetCommand(OsdmapService osdmap) {
             }
         }
         return Json.answer(
-                call, Json.object().put("pool", name).put("pool_id", named.id()).putAll(CommandOutputs.object(shown)));
+                call,
+                Json.object().put("pool", name).put("pool_id", named.id()).putAll(CommandOutputFormats.object(shown)));
     }
 
     private static String plain(String key, Object value) {

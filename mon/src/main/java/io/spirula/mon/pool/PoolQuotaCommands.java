@@ -1,8 +1,8 @@
 package io.spirula.mon.pool;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.format.NumberFormats;
@@ -18,7 +18,7 @@ public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports
         commands.on("osd pool get-quota", this::getQuota);
     }
 
-    private Outcome setQuota(CommandCall call) {
+    private CommandHandlerResult setQuota(CommandInvocation call) {
         String name = call.string("pool");
         PoolLookup.PoolWithId named = PoolLookup.named(osdmap.pendingMap(), name);
         String field = call.string("field");
@@ -27,10 +27,10 @@ public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports
         boolean objects = field.equals("max_objects");
         long value = objects ? StrictNumberParser.count(text, "") : StrictNumberParser.bytes(text, "");
         osdmap.changePool(named.id(), objects ? changed.quotaMaxObjects(value) : changed.quotaMaxBytes(value));
-        return Outcome.committed("set-quota " + field + " = " + value + " for pool " + name);
+        return CommandHandlerResult.committed("set-quota " + field + " = " + value + " for pool " + name);
     }
 
-    private Outcome getQuota(CommandCall call) {
+    private CommandHandlerResult getQuota(CommandInvocation call) {
         String name = call.string("pool");
         PoolLookup.PoolWithId named = PoolLookup.named(osdmap.map(), name);
         long id = named.id();
@@ -55,7 +55,7 @@ public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports
         String maxBytes = pool.quotaMaxBytes() == 0
                 ? "N/A"
                 : NumberFormats.bytes(pool.quotaMaxBytes()) + "  (current num bytes: " + bytes + " bytes)";
-        return Outcome.output("quotas for pool '" + name + "':\n  max objects: " + maxObjects + "\n  max bytes  : "
-                + maxBytes + "\n");
+        return CommandHandlerResult.output("quotas for pool '" + name + "':\n  max objects: " + maxObjects
+                + "\n  max bytes  : " + maxBytes + "\n");
     }
 }

@@ -4,9 +4,9 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.PgMapDigest;
 import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.encoding.Bytes;
@@ -21,7 +21,7 @@ import io.spirula.common.message.mon.PoolOpReply;
 import io.spirula.common.message.mon.RemoveSnaps;
 import io.spirula.common.message.mon.Statfs;
 import io.spirula.common.message.mon.StatfsReply;
-import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.mgrlink.MgrModuleIdentity;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.stats.PoolStats;
 import io.spirula.common.pg.stats.StoreStatfs;
@@ -74,9 +74,9 @@ public final class PoolRequestHandler {
     private final PaxosProposalQueue proposals;
     private final ManagerReportCache reports;
     private final PoolSnaps snaps;
-    private final SelfManagedSnapOwners owners;
-    private final BiConsumer<CommandCall, Consumer<Outcome>> commands;
-    private final BiConsumer<CommandCall.Caller, String> denied;
+    private final SelfManagedSnapAuthorizer owners;
+    private final BiConsumer<CommandInvocation, Consumer<CommandHandlerResult>> commands;
+    private final BiConsumer<CommandInvocation.Caller, String> denied;
 
     /**
      * Creates the handler of the clients' pool requests.
@@ -92,14 +92,14 @@ public final class PoolRequestHandler {
             ManagerReportCache reports,
             KeyValueStore store,
             Clock clock,
-            BiConsumer<CommandCall, Consumer<Outcome>> commands,
-            BiConsumer<CommandCall.Caller, String> denied) {
+            BiConsumer<CommandInvocation, Consumer<CommandHandlerResult>> commands,
+            BiConsumer<CommandInvocation.Caller, String> denied) {
         this.osdmap = osdmap;
         this.mdsmap = mdsmap;
         this.proposals = proposals;
         this.reports = reports;
         snaps = new PoolSnaps(osdmap, clock);
-        owners = new SelfManagedSnapOwners(osdmap, auth, proposals, store);
+        owners = new SelfManagedSnapAuthorizer(osdmap, auth, proposals, store);
         this.commands = commands;
         this.denied = denied;
     }
@@ -196,7 +196,8 @@ public final class PoolRequestHandler {
     }
 
     private void runCommand(MonSession session, PoolOp m, String prefix, Map<String, Object> arguments) {
-        CommandCall call = new CommandCall(prefix, arguments, Bytes.EMPTY, session.caller(), List.of(prefix));
+        CommandInvocation call =
+                new CommandInvocation(prefix, arguments, Bytes.EMPTY, session.caller(), List.of(prefix));
         commands.accept(call, outcome -> {
             boolean existed = outcome.result() == 0 && !outcome.afterCommit() && m.op() == PoolOp.CREATE;
             boolean missing = outcome.result() == 0 && !outcome.afterCommit() && m.op() == PoolOp.DELETE;
@@ -238,7 +239,7 @@ public final class PoolRequestHandler {
             case PoolOp.CREATE_UNMANAGED_SNAP -> {
                 // The manager takes the pool from an image's header, and the first snap id disables pool snapshots.
                 refuseIf(
-                        session.name().equals(ModuleClient.RBD.entity()) && !pool.isUnmanagedSnapsMode(),
+                        session.name().equals(MgrModuleIdentity.RBD.entity()) && !pool.isUnmanagedSnapsMode(),
                         Errno.EPERM,
                         "the pool has no images");
                 invalidIf(pool.isPoolSnapsMode(), "the pool has pool snapshots");
@@ -271,7 +272,7 @@ public final class PoolRequestHandler {
 
     /**
      * Checks that a client may remove a self-managed snapshot now, and deletes the record of who created it (see
-     * {@link SelfManagedSnapOwners}).
+     * {@link SelfManagedSnapAuthorizer}).
      *
      * @throws CommandException if the client does not own the snapshot, or too many removed snapshots await trimming
      */
@@ -279,7 +280,7 @@ public final class PoolRequestHandler {
         boolean isLimited = queued(m.pool()).ranges().size() >= REMOVED_RANGES_MAX
                 && !session.caps().allows("osd", "w");
         SnapRemovalQuotaKey who = new SnapRemovalQuotaKey(
-                session.name(), m.pool(), session.name().equals(ModuleClient.RBD.entity()) ? m.name() : "");
+                session.name(), m.pool(), session.name().equals(MgrModuleIdentity.RBD.entity()) ? m.name() : "");
         IntervalSet own = beyondLimit.getOrDefault(who, IntervalSet.EMPTY);
         refuseIf(
                 isLimited && own.size() >= REMOVALS_GUARANTEED,
@@ -297,7 +298,7 @@ public final class PoolRequestHandler {
 
     /**
      * Gives clients back their quota for snapshot removals once the OSDs have purged those snapshots. On the leader,
-     * also deletes the {@link SelfManagedSnapOwners} records of deleted pools.
+     * also deletes the {@link SelfManagedSnapAuthorizer} records of deleted pools.
      */
     public void tick() {
         beyondLimit.replaceAll((who, own) -> own.intersect(queued(who.pool)));

@@ -5,9 +5,9 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 import static io.spirula.common.control.CommandPreconditions.requireSure;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
@@ -49,7 +49,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
 
     private static final List<String> PG_NUMS = List.of("pg_num", "pg_num_actual", "pgp_num", "pgp_num_actual");
 
-    public Outcome handle(CommandCall call) {
+    public CommandHandlerResult handle(CommandInvocation call) {
         OsdMap map = osdmap.pendingMap();
         PoolLookup.PoolWithId named = PoolLookup.named(map, call.string("pool"));
         long id = named.id();
@@ -62,20 +62,21 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
                 ? new PgNumChanges(config).set(map, id, pool, variable, value, epoch)
                 : changed(call, map, id, pool, variable, value);
         if (variable.startsWith("pg_num") && changed.build().equals(pool)) {
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         }
         osdmap.changePool(id, changed);
         boolean unset = PoolOptions.KEYS.contains(variable) && value.equals("unset");
         String substitute = variable.equals("compression_algorithm") ? SUBSTITUTES.get(value) : null;
         String remark =
                 substitute == null ? "" : "Spirula compresses with " + substitute + " instead of " + value + "\n";
-        return Outcome.committed(
+        return CommandHandlerResult.committed(
                 unset
                         ? "unset pool " + id + " " + variable
                         : remark + "set pool " + id + " " + variable + " to " + value);
     }
 
-    private PgPool.Builder changed(CommandCall call, OsdMap map, long id, PgPool pool, String variable, String value) {
+    private PgPool.Builder changed(
+            CommandInvocation call, OsdMap map, long id, PgPool pool, String variable, String value) {
         PgPool.Builder b = pool.toBuilder();
         PoolFlag flag = flag(variable);
         if (flag != null) {
@@ -128,7 +129,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
         return pool.toBuilder().minSize((int) wanted);
     }
 
-    private PgPool.Builder size(CommandCall call, OsdMap map, long id, PgPool pool, String value) {
+    private PgPool.Builder size(CommandInvocation call, OsdMap map, long id, PgPool pool, String value) {
         refuseIf(
                 pool.has(PoolFlag.NOSIZECHANGE),
                 Errno.EPERM,

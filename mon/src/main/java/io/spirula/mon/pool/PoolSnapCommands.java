@@ -2,8 +2,8 @@ package io.spirula.mon.pool;
 
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
-import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
@@ -20,33 +20,33 @@ public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, PoolS
         commands.on("osd pool rmsnap", this::remove);
     }
 
-    private PgPool pool(CommandCall call) {
+    private PgPool pool(CommandInvocation call) {
         String name = call.string("pool");
         PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         invalidIf(pool.has(PoolFlag.SELFMANAGED_SNAPS), "pool " + name + " is in unmanaged snaps mode");
         return pool;
     }
 
-    private Outcome make(CommandCall call) {
+    private CommandHandlerResult make(CommandInvocation call) {
         if (mdsmap.pending().usesPool(osdmap.pendingMap().poolId(call.string("pool")))) {
             // Its id could be one that a metadata server gives to a snapshot of a directory.
-            return Outcome.refused(Errno.EOPNOTSUPP, "(95) Operation not supported");
+            return CommandHandlerResult.refused(Errno.EOPNOTSUPP, "(95) Operation not supported");
         }
         PgPool pool = pool(call);
         String name = call.string("pool");
         invalidIf(pool.isTier(), "pool " + name + " is a cache tier");
         String snap = call.string("snap");
         return snaps.create(osdmap.pendingMap().poolId(name), pool, snap)
-                ? Outcome.committed("created pool " + name + " snap " + snap)
-                : Outcome.text("pool " + name + " snap " + snap + " already exists");
+                ? CommandHandlerResult.committed("created pool " + name + " snap " + snap)
+                : CommandHandlerResult.text("pool " + name + " snap " + snap + " already exists");
     }
 
-    private Outcome remove(CommandCall call) {
+    private CommandHandlerResult remove(CommandInvocation call) {
         PgPool pool = pool(call);
         String name = call.string("pool");
         String snap = call.string("snap");
         return snaps.remove(osdmap.pendingMap().poolId(name), pool, snap)
-                ? Outcome.committed("removed pool " + name + " snap " + snap)
-                : Outcome.text("pool " + name + " snap " + snap + " does not exist");
+                ? CommandHandlerResult.committed("removed pool " + name + " snap " + snap)
+                : CommandHandlerResult.text("pool " + name + " snap " + snap + " does not exist");
     }
 }

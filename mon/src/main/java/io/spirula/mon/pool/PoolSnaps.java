@@ -2,6 +2,7 @@ package io.spirula.mon.pool;
 
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
+import io.spirula.common.command.CommandException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.pool.PgPool;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The connections to the other monitors of the monitor map. Sessions are lossless: messages to a monitor that is not
  * available wait for it.
  */
-public record PeerMonitorConnections(Messenger messenger, Supplier<MonMap> map) implements Elector.Network {
+public record PeerMonitorConnections(Messenger messenger, Supplier<MonMap> map)
+        implements Elector.ElectionMessageSender {
 
     /** Returns whether the peer of a connection is an authenticated monitor. */
     public static boolean isMonitor(Connection connection) {

@@ -5,7 +5,7 @@ import static io.spirula.common.config.MonConf.MON_PROBE_TIMEOUT;
 import static io.spirula.common.config.MonConf.MON_SYNC_TIMEOUT;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.CephRelease;
@@ -27,7 +27,7 @@ import io.spirula.mon.election.PeerMonitorPinger;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosSettings;
-import io.spirula.mon.store.Committer;
+import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
@@ -90,7 +90,7 @@ public final class QuorumMembership {
     private final EntityAddrs addrs;
     private final KeyValueStore store;
     private final Reactor reactor;
-    private final Committer committer;
+    private final AsyncStoreCommitter committer;
     private final Duration probeTimeout;
     private final Duration pingInterval;
     private final MonmapService monmap;
@@ -125,7 +125,7 @@ public final class QuorumMembership {
             Map<String, String> metadata,
             Config config,
             KeyValueStore store,
-            Committer committer,
+            AsyncStoreCommitter committer,
             Reactor reactor,
             RandomGenerator random,
             MonmapService monmap,
@@ -143,7 +143,7 @@ public final class QuorumMembership {
         this.listener = listener;
         timer = new SingleTaskTimer(reactor);
         probeTimeout = config.get(MON_PROBE_TIMEOUT);
-        LiveSettings<ConnectivitySettings> links = LiveSettings.of(config, ConnectivitySettings::of);
+        ConfigDerivedValue<ConnectivitySettings> links = ConfigDerivedValue.of(config, ConnectivitySettings::of);
         pingInterval = links.get().timeout().dividedBy(4);
         connectivity = new ConnectivityScoreStore(name, monmap::map, store, committer, links);
         pings = new PeerMonitorPinger(reactor, peers, connectivity, monmap::map, links);

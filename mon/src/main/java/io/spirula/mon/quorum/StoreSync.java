@@ -10,7 +10,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PersistentPaxosState;
-import io.spirula.mon.store.Committer;
+import io.spirula.mon.store.AsyncStoreCommitter;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
@@ -65,7 +65,7 @@ public final class StoreSync {
     private record SyncInProgress(Connection from, long sinceNanos, long cookie, long startVersion) {}
 
     private final KeyValueStore store;
-    private final Committer committer;
+    private final AsyncStoreCommitter committer;
     private final Reactor reactor;
     private final RandomGenerator random;
     private final PaxosDriver paxos;
@@ -78,7 +78,7 @@ public final class StoreSync {
 
     public StoreSync(
             KeyValueStore store,
-            Committer committer,
+            AsyncStoreCommitter committer,
             Reactor reactor,
             RandomGenerator random,
             PaxosDriver paxos,

@@ -57,14 +57,14 @@ public final class TimeCheck {
      * The clock skews and latencies of the monitors, in seconds by rank. The round number is odd while a time check is
      * running.
      */
-    public record Status(
+    public record SkewsAndLatencies(
             long round,
             double allowedSeconds,
             SortedMap<Integer, Double> skews,
             SortedMap<Integer, Double> latencies) {}
 
-    public Status status() {
-        return new Status(
+    public SkewsAndLatencies status() {
+        return new SkewsAndLatencies(
                 round,
                 allowedSeconds.getAsDouble(),
                 Collections.unmodifiableSortedMap(new TreeMap<>(skews)),

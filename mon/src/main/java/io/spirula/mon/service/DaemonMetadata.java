@@ -1,7 +1,7 @@
 package io.spirula.mon.service;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -27,6 +27,6 @@ public final class DaemonMetadata {
     public static Json count(Iterable<Map<String, String>> metadata, String property) {
         Map<String, Integer> counts = new TreeMap<>();
         metadata.forEach(m -> counts.merge(m.getOrDefault(property, "unknown"), 1, Integer::sum));
-        return CommandOutputs.object(counts);
+        return CommandOutputFormats.object(counts);
     }
 }

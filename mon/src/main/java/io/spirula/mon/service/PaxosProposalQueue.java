@@ -1,7 +1,7 @@
 package io.spirula.mon.service;
 
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.env.Reactor;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.store.StoreTransaction;
@@ -138,7 +138,7 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
      * Runs {@code work} in read-only mode and returns its result. If {@code work} tries to propose a change, that call
      * throws {@code refusal}.
      */
-    public Outcome withoutChanges(CommandException refusal, Supplier<Outcome> work) {
+    public CommandHandlerResult withoutChanges(CommandException refusal, Supplier<CommandHandlerResult> work) {
         closed = refusal;
         try {
             return work.get();

@@ -1,7 +1,7 @@
 package io.spirula.mon.session;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
@@ -160,7 +160,7 @@ public final class MonOpTracker {
 
     private static String words(MonCommand m) {
         try {
-            CommandCall call = CommandCall.parse(m.command(), Bytes.EMPTY, CommandCall.Caller.NOBODY);
+            CommandInvocation call = CommandInvocation.parse(m.command(), Bytes.EMPTY, CommandInvocation.Caller.NOBODY);
             String text = RedactedCommandText.of(call);
             return SECRET.contains(call.prefix()) ? "[" + text + "]" : text;
         } catch (CommandException r) {

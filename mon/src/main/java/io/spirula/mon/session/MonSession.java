@@ -3,7 +3,7 @@ package io.spirula.mon.session;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.message.Message;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddrs;
@@ -65,8 +65,8 @@ public final class MonSession {
         return caps;
     }
 
-    public CommandCall.Caller caller() {
-        return new CommandCall.Caller(name(), connection.peerId(), addrs(), caps);
+    public CommandInvocation.Caller caller() {
+        return new CommandInvocation.Caller(name(), connection.peerId(), addrs(), caps);
     }
 
     public void send(Message message) {

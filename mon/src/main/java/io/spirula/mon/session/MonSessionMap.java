@@ -25,7 +25,7 @@ public final class MonSessionMap {
 
     private final Set<MonSession> all = new LinkedHashSet<>();
 
-    private final NavigableMap<Integer, ConnectedFeatures> peonFeatures = new TreeMap<>();
+    private final NavigableMap<Integer, SessionFeatureCounts> peonFeatures = new TreeMap<>();
     private final NavigableMap<Integer, List<ClientInstance>> peonClients = new TreeMap<>();
     private boolean isListDue;
     private long added;
@@ -55,9 +55,9 @@ public final class MonSessionMap {
     /**
      * Returns the features of the clients of this monitor. On the leader, includes those that the peons have reported.
      */
-    public ConnectedFeatures features() {
-        ConnectedFeatures sum = ConnectedFeatures.of(all);
-        for (ConnectedFeatures others : peonFeatures.values()) {
+    public SessionFeatureCounts features() {
+        SessionFeatureCounts sum = SessionFeatureCounts.of(all);
+        for (SessionFeatureCounts others : peonFeatures.values()) {
             sum = sum.plus(others);
         }
         return sum;
@@ -81,7 +81,7 @@ public final class MonSessionMap {
      * themselves only if there are few, or after {@link #listClientsSoon}.
      */
     public Bytes report() {
-        Encoder out = new Encoder().put(ConnectedFeatures.CODEC, ConnectedFeatures.of(all));
+        Encoder out = new Encoder().put(SessionFeatureCounts.CODEC, SessionFeatureCounts.of(all));
         if (isListDue || all.size() <= ALWAYS_LISTED_MAX) {
             isListDue = false;
             out.list(ClientInstance.of(all), (client, o) -> o.put(ClientInstance.CODEC, client));
@@ -93,7 +93,7 @@ public final class MonSessionMap {
     public void reported(int rank, Bytes report) {
         Decoder in = new Decoder(report);
         if (in.hasRemaining()) {
-            peonFeatures.put(rank, in.get(ConnectedFeatures.CODEC));
+            peonFeatures.put(rank, in.get(SessionFeatureCounts.CODEC));
         }
         if (in.hasRemaining()) {
             peonClients.put(rank, in.list(d -> d.get(ClientInstance.CODEC)));

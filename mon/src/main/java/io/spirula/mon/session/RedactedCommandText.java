@@ -1,6 +1,6 @@
 package io.spirula.mon.session;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,7 +37,7 @@ public final class RedactedCommandText {
      * Returns a command as one line without secrets. A short command without secret arguments is returned as its
      * original JSON. Otherwise the line has the prefix and the arguments that are not secret.
      */
-    public static String of(CommandCall call) {
+    public static String of(CommandInvocation call) {
         Pattern secret = PUBLIC.matcher(call.prefix()).lookingAt() ? CREDENTIAL : CREDENTIAL_OR_VALUE;
         // A careless client puts the arguments into the prefix.
         String setter = MonOpTracker.SECRET.stream()
@@ -50,12 +50,12 @@ public final class RedactedCommandText {
                 && !secret.matcher(received).find()) {
             return received.replaceAll("\\p{Cntrl}", " ");
         }
-        String prefix = setter == null ? CommandCall.shown(call.prefix()) : setter;
+        String prefix = setter == null ? CommandInvocation.shown(call.prefix()) : setter;
         // Each argument is shortened by itself, so that a long one cannot hide the others.
         return call.arguments().entrySet().stream()
                 .filter(e -> setter == null ? !secret.matcher(e.getKey()).find() : NOT_SECRET.contains(e.getKey()))
-                .map(e ->
-                        ", " + e.getKey() + "=" + CommandCall.shown(e.getValue().toString()))
+                .map(e -> ", " + e.getKey() + "="
+                        + CommandInvocation.shown(e.getValue().toString()))
                 .collect(Collectors.joining("", "{prefix=" + prefix, "}"));
     }
 }

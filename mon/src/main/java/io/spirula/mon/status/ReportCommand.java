@@ -1,13 +1,13 @@
 package io.spirula.mon.status;
 
-import io.spirula.common.admin.CephRelease;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.admin.ReportedCephVersion;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.FsMapJson;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
@@ -45,14 +45,14 @@ public record ReportCommand(
         Clock clock,
         HealthCommands healthCommands) {
 
-    Outcome handle(CommandCall call) {
+    CommandHandlerResult handle(CommandInvocation call) {
         MonMap mons = monmap.map();
         OsdMap osds = osdmap.map();
         CrushMap crush = osds.crushMap();
         Json json = Json.object()
                 .put("cluster_fingerprint", mons.fsid().toString())
-                .put("version", CephRelease.VERSION)
-                .put("commit", CephRelease.COMMIT)
+                .put("version", ReportedCephVersion.VERSION)
+                .put("commit", ReportedCephVersion.COMMIT)
                 .put("timestamp", TimestampFormat.iso(clock.now()))
                 .put("tag", call.strings("tags").stream().findFirst().orElse(""))
                 .put("health", healthCommands.json(true))
@@ -63,7 +63,7 @@ public record ReportCommand(
                 .put("osdmap", ClusterMapJson.dumped(osds::dump))
                 .put(
                         "osd_metadata",
-                        Json.list(OsdIds.existing(osds), osd -> OsdQueryCommands.metadataJson(osdmap, osd)))
+                        Json.list(OsdIdParser.existing(osds), osd -> OsdQueryCommands.metadataJson(osdmap, osd)))
                 .put("osdmap_clean_epochs", cleanEpochs())
                 .put("osdmap_first_committed", osdmap.firstCommitted())
                 .put("osdmap_last_committed", osdmap.version())
@@ -85,7 +85,7 @@ public record ReportCommand(
                                 .put("last_pn", 0) // Proposal numbers depend on elections here, and are not stored.
                                 .put("accepted_pn", 0));
         Bytes bytes = Json.render(json, call.format());
-        return Outcome.output(bytes).withText("report " + Integer.toUnsignedString(bytes.crc32c(-1)));
+        return CommandHandlerResult.output(bytes).withText("report " + Integer.toUnsignedString(bytes.crc32c(-1)));
     }
 
     /**
@@ -104,11 +104,11 @@ public record ReportCommand(
     private Json cleanEpochs() {
         Map<Long, Long> floors = new TreeMap<>();
         reports.digest().pools().forEach((id, pool) -> floors.put(id, pool.lastEpochClean()));
-        Json perPool = Json.object().put("per_pool", CommandOutputs.pairs(floors, "poolid", "floor"));
+        Json perPool = Json.object().put("per_pool", CommandOutputFormats.pairs(floors, "poolid", "floor"));
         return Json.object()
                 .put("min_last_epoch_clean", reports.digest().minLastEpochClean())
                 .put("last_epoch_clean", perPool)
-                .put("osd_epochs", CommandOutputs.pairs(reports.digest().osdEpochs(), "id", "epoch"));
+                .put("osd_epochs", CommandOutputFormats.pairs(reports.digest().osdEpochs(), "id", "epoch"));
     }
 
     private Json authJson() {

@@ -3,20 +3,20 @@ package io.spirula.mon.status;
 import static io.spirula.common.control.CommandPreconditions.orInvalid;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.admin.CephRelease;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.auth.caps.MgrCaps;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.ClusterUsageSummary;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.DfReport;
 import io.spirula.common.control.FsMapJson;
 import io.spirula.common.control.FsMapText;
-import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -72,7 +72,7 @@ public final class StatusCommands {
     private final MonSessionMap sessions;
     private final PaxosDriver paxos;
     private final Supplier<QuorumStatus> quorum;
-    private final Supplier<TimeCheck.Status> clocks;
+    private final Supplier<TimeCheck.SkewsAndLatencies> clocks;
     private final Clock clock;
     private final Map<String, String> metadata;
     private final HealthCommands healthCommands;
@@ -89,7 +89,7 @@ public final class StatusCommands {
             MonSessionMap sessions,
             PaxosDriver paxos,
             Supplier<QuorumStatus> quorum,
-            Supplier<TimeCheck.Status> clocks,
+            Supplier<TimeCheck.SkewsAndLatencies> clocks,
             Clock clock,
             Map<String, String> metadata) {
         this.monmap = monmap;
@@ -116,9 +116,10 @@ public final class StatusCommands {
         String fsid = monmap.map().fsid().toString();
         commands.on(
                 "fsid",
-                c -> CommandOutputs.of(c, () -> fsid + "\n", () -> Json.object().put("fsid", fsid)));
+                c -> CommandOutputFormats.of(
+                        c, () -> fsid + "\n", () -> Json.object().put("fsid", fsid)));
         commands.on("version", StatusCommands::version);
-        commands.on("status", c -> CommandOutputs.of(c, () -> statusText(c), () -> statusJson(c)));
+        commands.on("status", c -> CommandOutputFormats.of(c, () -> statusText(c), () -> statusJson(c)));
         commands.on("df", c -> new DfReport(osdmap.map(), reports.digest()).answer(c));
         commands.json("features", c -> FeatureMap.of(sessions, quorum));
         commands.json("versions", this::versions);
@@ -129,26 +130,27 @@ public final class StatusCommands {
     }
 
     /** Returns the version of the monitor that handles the command. */
-    private static Outcome version(CommandCall call) {
-        String text = CephRelease.LONG;
-        return Outcome.output((call.format().equals("plain") ? text : "{\"version\":\"" + text + "\"}") + "\n");
+    private static CommandHandlerResult version(CommandInvocation call) {
+        String text = ReportedCephVersion.LONG;
+        return CommandHandlerResult.output(
+                (call.format().equals("plain") ? text : "{\"version\":\"" + text + "\"}") + "\n");
     }
 
-    private Outcome log(CommandCall call) {
+    private CommandHandlerResult log(CommandInvocation call) {
         log.addClientEntry(call.sender(), String.join(" ", call.strings("logtext")));
-        return Outcome.committed("");
+        return CommandHandlerResult.committed("");
     }
 
-    private Outcome logLast(CommandCall call) {
+    private CommandHandlerResult logLast(CommandInvocation call) {
         int count = Math.clamp(call.integer("num", 20), 1, 10_000);
         String severity = call.string("level", "info");
         LogEntry.Level level =
-                orInvalid(LogService.level(severity), "Invalid severity '" + CommandCall.shown(severity) + "'");
+                orInvalid(LogService.level(severity), "Invalid severity '" + CommandInvocation.shown(severity) + "'");
         String channel = call.string("channel", "cluster");
         MonCaps caps = call.sender().caps();
         refuseIf(!LogService.isReadable(channel, caps), Errno.EACCES, "access denied: needs 'allow service log rx'");
         List<LogEntry> entries = log.last(count, level.code(), channel, caps);
-        return CommandOutputs.lines(
+        return CommandOutputFormats.lines(
                 call,
                 Json.list(entries, call.format().equals("plain") ? StatusCommands::line : ClusterMapJson::logEntry));
     }
@@ -159,7 +161,7 @@ public final class StatusCommands {
                 + e.channel() + " [" + e.level() + "] " + e.text();
     }
 
-    private Json statusJson(CommandCall call) {
+    private Json statusJson(CommandInvocation call) {
         MonMap mons = monmap.map();
         var mgr = new ManagerRoster(monmap, mgrmap, quorum).map();
         QuorumStatus status = quorum.get();
@@ -185,12 +187,12 @@ public final class StatusCommands {
                                 .put("available", mgr.available())
                                 .put("num_standbys", mgr.standbys().size())
                                 .put("modules", List.copyOf(mgr.modules()))
-                                .put("services", CommandOutputs.object(mgr.services())))
+                                .put("services", CommandOutputFormats.object(mgr.services())))
                 .put("servicemap", reports.latest().serviceMap().dump())
                 .put("progress_events", progressJson(visibleEvents(call)));
     }
 
-    private String statusText(CommandCall call) {
+    private String statusText(CommandInvocation call) {
         OsdMap map = osdmap.map();
         var mgr = new ManagerRoster(monmap, mgrmap, quorum).map();
         StringBuilder out =
@@ -232,13 +234,13 @@ public final class StatusCommands {
             case "mon" ->
                 monmap.map().ranks().stream().map(monmap::metadata).filter(m -> m.containsKey("ceph_version"));
             case "mgr" -> new ManagerRoster(monmap, mgrmap, quorum).metadata(metadata).values().stream();
-            case "osd" -> OsdIds.existing(osds, osds::isUp).stream().map(osdmap::metadata);
+            case "osd" -> OsdIdParser.existing(osds, osds::isUp).stream().map(osdmap::metadata);
             default -> gids.stream().map(mdsmap::metadata);
         };
         return all.toList();
     }
 
-    private Object versions(CommandCall call) {
+    private Object versions(CommandInvocation call) {
         Json all = Json.object();
         List<Map<String, String>> overall = new ArrayList<>();
         for (String kind : List.of("mon", "mgr", "osd", "mds")) {
@@ -253,7 +255,7 @@ public final class StatusCommands {
      * Handles {@code node ls}: returns the hosts of all daemons or of one type. {@code node ls mds} has no output if
      * there are no metadata servers.
      */
-    private Outcome nodes(CommandCall call) {
+    private CommandHandlerResult nodes(CommandInvocation call) {
         Json mons = byHost(monmap.map().ranks(), monmap::metadata, name -> name);
         Map<String, Map<String, String>> managers = new ManagerRoster(monmap, mgrmap, quorum).metadata(metadata);
         Json mgrs = byHost(managers.entrySet(), Map.Entry::getValue, Map.Entry::getKey);
@@ -263,7 +265,7 @@ public final class StatusCommands {
             case "mon" -> Json.answer(call, mons);
             case "osd" -> Json.answer(call, osdsByHost());
             case "mgr" -> Json.answer(call, mgrs);
-            case "mds" -> servers.isEmpty() ? Outcome.text("") : Json.answer(call, mdss);
+            case "mds" -> servers.isEmpty() ? CommandHandlerResult.text("") : Json.answer(call, mdss);
             default -> {
                 Json all = Json.object().put("mon", mons).put("osd", osdsByHost());
                 yield Json.answer(call, (servers.isEmpty() ? all : all.put("mds", mdss)).put("mgr", mgrs));
@@ -278,25 +280,25 @@ public final class StatusCommands {
             String host = metadata.apply(daemon).getOrDefault("hostname", "unknown");
             hosts.computeIfAbsent(host, h -> new ArrayList<>()).add(name.apply(daemon));
         }
-        return CommandOutputs.object(hosts);
+        return CommandOutputFormats.object(hosts);
     }
 
     private Json osdsByHost() {
         Map<String, List<Integer>> byHost = new TreeMap<>();
         OsdMap map = osdmap.map();
-        for (int osd : OsdIds.existing(map)) {
+        for (int osd : OsdIdParser.existing(map)) {
             String h = osdmap.metadata(osd).getOrDefault("hostname", "");
             byHost.computeIfAbsent(h, k -> new ArrayList<>()).add(osd);
         }
         byHost.remove("");
-        return CommandOutputs.object(byHost);
+        return CommandOutputFormats.object(byHost);
     }
 
     /**
      * Returns the progress events that the command's sender may see. Events of rbd tasks reveal image names, so they
      * are omitted unless the sender may list those tasks.
      */
-    private List<ManagerReport.ProgressBar> visibleEvents(CommandCall call) {
+    private List<ManagerReport.ProgressBar> visibleEvents(CommandInvocation call) {
         MgrCaps caps = call.sender().caps().managesKeys()
                 ? MgrCaps.ALL
                 : MgrCaps.of(auth.caps(call.sender().name(), "mgr"), null);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mgr.rbd.RbdBackend;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -16,7 +16,7 @@ class FailedModuleTest {
     private int connections;
     private boolean isBroken = true;
     private boolean lacksClass;
-    private final TestMonitor mon = new TestMonitor(new ModuleClients((config, clock) -> connect(), null));
+    private final TestMonitor mon = new TestMonitor(new ModuleClientFactories((config, clock) -> connect(), null));
 
     private RbdBackend connect() {
         connections++;

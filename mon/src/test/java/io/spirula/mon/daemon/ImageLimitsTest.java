@@ -8,7 +8,7 @@ import io.spirula.common.message.mon.MonCommand;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mgr.rbd.ImageSpec;
 import io.spirula.mgr.rbd.RbdBackend;
 import java.lang.reflect.Proxy;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the tasks and schedules of one tenant do not use up the limits of other tenants. */
 class ImageLimitsTest {
-    private final TestMonitor mon = new TestMonitor(new ModuleClients((config, clock) -> images(), null));
-    private final List<CompletableFuture<RbdBackend.ImageLookup>> lookups = new ArrayList<>();
+    private final TestMonitor mon = new TestMonitor(new ModuleClientFactories((config, clock) -> images(), null));
+    private final List<CompletableFuture<RbdBackend.RemovalPrecheckResult>> lookups = new ArrayList<>();
     private final List<Object> snapshots = new ArrayList<>();
     private RbdBackend.MirroredImageListing listing = new RbdBackend.MirroredImageListing(List.of(), Map.of());
 
@@ -34,7 +34,7 @@ class ImageLimitsTest {
                 new Class<?>[] {RbdBackend.class},
                 (self, method, arguments) -> switch (method.getName()) {
                     case "equals" -> true;
-                    case "stored" -> completedFuture(new RbdBackend.StoredTasks(List.of(), 0));
+                    case "stored" -> completedFuture(new RbdBackend.StoredRemovalTasks(List.of(), 0));
                     case "schedulable" -> completedFuture(((ImageSpec) arguments[0]).image());
                     case "store" -> CompletableFuture.allOf();
                     case "find" -> {
@@ -77,7 +77,7 @@ class ImageLimitsTest {
     @Test
     void aTaskThatCouldNotBeLoadedAgainIsRefused() {
         FakeConnection c = remove("a", "x".repeat(5000), Bytes.EMPTY);
-        lookups.getFirst().complete(new RbdBackend.ImageLookup("1", null));
+        lookups.getFirst().complete(new RbdBackend.RemovalPrecheckResult("1", null));
         mon.reactor.settle();
         assertThat(c.last(MonCommandAck.class).result()).isEqualTo(-Errno.ENAMETOOLONG);
     }
@@ -93,7 +93,7 @@ class ImageLimitsTest {
                 .isEqualTo(-Errno.EAGAIN);
         remove("b", "other", input);
         assertThat(lookups).hasSize(5);
-        lookups.getFirst().complete(new RbdBackend.ImageLookup("1", null));
+        lookups.getFirst().complete(new RbdBackend.RemovalPrecheckResult("1", null));
         mon.reactor.settle();
         assertThat(lookups).hasSize(6);
         assertThat(remove("a", "more", input).sent(MonCommandAck.class)).isEmpty();

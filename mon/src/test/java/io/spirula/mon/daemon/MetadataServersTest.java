@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsCompat;
@@ -27,7 +27,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
-import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mgr.volumes.SubvolumeBackend;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.store.StoreTransaction;
@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plays metadata servers against a monitor, in simulated time. */
 class MetadataServersTest {
-    private TestMonitor mon = new TestMonitor(new ModuleClients(null, (config, clock) -> new OneSubvolume()));
+    private TestMonitor mon = new TestMonitor(new ModuleClientFactories(null, (config, clock) -> new OneSubvolume()));
     private int started;
 
     /** A metadata server that sends beacons when the test says so. */
@@ -589,18 +589,18 @@ class MetadataServersTest {
     /** A volume with a single subvolume and an empty trash. */
     private static final class OneSubvolume implements SubvolumeBackend {
         @Override
-        public CompletableFuture<Outcome> run(Volume volume, CommandCall call) {
-            return CompletableFuture.completedFuture(Outcome.text(""));
+        public CompletableFuture<CommandHandlerResult> run(Volume volume, CommandInvocation call) {
+            return CompletableFuture.completedFuture(CommandHandlerResult.text(""));
         }
 
         @Override
-        public CompletableFuture<SubvolumeLocation> locate(Volume volume, CommandCall call) {
+        public CompletableFuture<SubvolumeLocation> locate(Volume volume, CommandInvocation call) {
             return CompletableFuture.completedFuture(
                     new SubvolumeLocation("/volumes/_nogroup/s/1", "a.data", "fsvolumens_s"));
         }
 
         @Override
-        public CompletableFuture<List<String>> paths(Volume volume, List<CommandCall> calls) {
+        public CompletableFuture<List<String>> paths(Volume volume, List<CommandInvocation> calls) {
             return CompletableFuture.completedFuture(calls.stream()
                     .map(call -> call.string("group_name") + "/" + call.string("sub_name"))
                     .toList());
@@ -608,8 +608,8 @@ class MetadataServersTest {
 
         /** Answers with the command. */
         @Override
-        public CompletableFuture<Outcome> tell(MdsInfo daemon, Json command, Duration patience) {
-            return CompletableFuture.completedFuture(Outcome.output(Json.render(command, "json")));
+        public CompletableFuture<CommandHandlerResult> tell(MdsInfo daemon, Json command, Duration patience) {
+            return CompletableFuture.completedFuture(CommandHandlerResult.output(Json.render(command, "json")));
         }
 
         @Override

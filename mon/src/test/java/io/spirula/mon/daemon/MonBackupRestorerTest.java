@@ -21,7 +21,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.backup.MonStoreBackup;
 import io.spirula.mon.election.Elector;
-import io.spirula.mon.osdmap.OsdmapHistory;
+import io.spirula.mon.osdmap.OsdmapHistoryRebuilder;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import java.time.Duration;
@@ -69,7 +69,7 @@ class MonBackupRestorerTest {
 
     /** Collects the maps from an epoch on, as an OSD has them. */
     private void collect(TestMonitor source, int osd, int from) {
-        OsdmapHistory history = new OsdmapHistory(source.store);
+        OsdmapHistoryRebuilder history = new OsdmapHistoryRebuilder(source.store);
         for (int epoch = from; epoch <= map(source).epoch(); epoch++) {
             collected.addMap(epoch, history.full(epoch), history.increment(epoch));
         }

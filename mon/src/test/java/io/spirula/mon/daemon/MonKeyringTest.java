@@ -3,7 +3,7 @@ package io.spirula.mon.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,8 @@ class MonKeyringTest {
                 "--public-addr=127.0.0.1",
                 "--mon-data=" + directory.resolve("mon"),
                 "--keyring=" + keyring);
-        assertThat(MonMain.run(words, DaemonLog.NONE, (reactor, random, messengers) -> fail("mkfs starts no manager")))
+        assertThat(MonMain.run(
+                        words, DaemonLogControl.NONE, (reactor, random, messengers) -> fail("mkfs starts no manager")))
                 .isZero();
     }
 

@@ -3,9 +3,9 @@ package io.spirula.mon.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.LiteralNameService;
-import io.spirula.common.config.NameService;
-import io.spirula.common.daemon.DaemonOptions;
+import io.spirula.common.config.DnsNameService;
+import io.spirula.common.config.IpLiteralOnlyNameService;
+import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.types.EntityType;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,26 +23,26 @@ import org.junit.jupiter.params.provider.CsvSource;
  * start a separate cluster.
  */
 class MonMkfsTest {
-    private static final NameService DNS = new NameService() {
+    private static final DnsNameService DNS = new DnsNameService() {
         private final Map<String, List<String>> hosts =
                 Map.of("mons", List.of("10.0.0.1", "10.0.0.2", "10.0.0.3"), "both", List.of("10.0.0.2", "fd00::2"));
 
         @Override
         public List<InetAddress> addresses(String host) {
             return hosts.getOrDefault(host, List.of(host)).stream()
-                    .flatMap(address -> new LiteralNameService().addresses(address).stream())
+                    .flatMap(address -> new IpLiteralOnlyNameService().addresses(address).stream())
                     .toList();
         }
 
         @Override
-        public List<ServiceHost> services(String name) {
+        public List<SrvRecord> services(String name) {
             if (!name.equals("_ceph-mon._tcp.x")) {
                 throw new ConfigException("the DNS is silent");
             }
             return List.of(
-                    new ServiceHost("one.x", addresses("10.0.0.1"), 3300, 0, 0),
-                    new ServiceHost("two.x", addresses("both"), 6789, 0, 0),
-                    new ServiceHost("three.x", addresses("10.0.0.3"), 3300, 0, 0));
+                    new SrvRecord("one.x", addresses("10.0.0.1"), 3300, 0, 0),
+                    new SrvRecord("two.x", addresses("both"), 6789, 0, 0),
+                    new SrvRecord("three.x", addresses("10.0.0.3"), 3300, 0, 0));
         }
     };
 
@@ -62,7 +62,7 @@ class MonMkfsTest {
             })
     void itHasEveryMonitorThatTheConfigurationOrTheDnsNames(String conf, String monitors) throws IOException {
         Path file = Files.writeString(directory.resolve("ceph.conf"), "[global]\n" + conf.replace('|', '\n') + "\n");
-        DaemonOptions options = DaemonOptions.parse(
+        DaemonCommandLine options = DaemonCommandLine.parse(
                 List.of("-i", "b", "-c", file.toString()), EntityType.MON, Set.of("--monmap"), Map.of());
         assertThat(new MonMkfs(options, "b", directory, DNS)
                         .monMap().members().stream()

@@ -119,7 +119,7 @@ class OsdTroubleTest {
             b.created = 1;
             b.lastEpochClean = 1;
             b.stats = sum;
-            b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
+            b.mapping = new PgStats.UpActingMapping(List.of(0), 0, List.of(0), 0, 1);
         });
         TreeMap<PgId, PgStats> pgs = new TreeMap<>(Map.of(new PgId(1, 0), stats));
         mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, pgs, map().epoch(), Map.of()));

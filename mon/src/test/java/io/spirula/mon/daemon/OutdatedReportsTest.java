@@ -38,7 +38,7 @@ class OutdatedReportsTest {
         PgStats clean = PgStats.EMPTY.with(b -> {
             b.reportedEpoch = 1;
             b.state = PgState.ACTIVE | PgState.CLEAN;
-            b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
+            b.mapping = new PgStats.UpActingMapping(List.of(0), 0, List.of(0), 0, 1);
         });
         var space = new StoreStatfs(100 << 20, 0, 0, 0, 0, 0, 0, 0, 0, 0);
         var stat = new OsdStat(space, 0, 0, List.of(), List.of(), 0, 0, 1, 1, 1, Map.of(), 99, 1, 0, 0, Map.of());

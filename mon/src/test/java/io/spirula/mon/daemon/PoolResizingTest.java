@@ -62,7 +62,7 @@ class PoolResizingTest {
             b.created = 1;
             b.lastEpochClean = 1;
             b.stats = sums;
-            b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
+            b.mapping = new PgStats.UpActingMapping(List.of(0), 0, List.of(0), 0, 1);
         });
         TreeMap<PgId, PgStats> pgs = new TreeMap<>(Map.of(new PgId(1, seed), stats));
         mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, pgs, map().epoch(), Map.of()));

@@ -1,6 +1,6 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.admin.CephRelease;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
@@ -88,7 +88,7 @@ public final class ScaleBenchmark {
                 "hostname",
                 "host" + osd / PER_HOST,
                 "ceph_version",
-                CephRelease.LONG,
+                ReportedCephVersion.LONG,
                 "osd_objectstore",
                 "rocks",
                 "devices",
@@ -164,8 +164,8 @@ public final class ScaleBenchmark {
             var mapping = map.poolToUpActing(pool);
             for (int seed = 0; seed < PG_NUM; seed++) {
                 var at = mapping.get(seed);
-                PgStats.Mapping members =
-                        new PgStats.Mapping(at.up(), at.upPrimary(), at.acting(), at.actingPrimary(), map.epoch());
+                PgStats.UpActingMapping members = new PgStats.UpActingMapping(
+                        at.up(), at.upPrimary(), at.acting(), at.actingPrimary(), map.epoch());
                 byPrimary
                         .computeIfAbsent(at.actingPrimary(), o -> new TreeMap<>())
                         .put(new PgId(pool, seed), clean(members, map.epoch()));
@@ -178,7 +178,7 @@ public final class ScaleBenchmark {
         mon.pass(Duration.ofSeconds(10));
     }
 
-    private static PgStats clean(PgStats.Mapping members, int epoch) {
+    private static PgStats clean(PgStats.UpActingMapping members, int epoch) {
         return PgStats.EMPTY.with(b -> {
             b.reportedSequence = 1;
             b.reportedEpoch = epoch;

@@ -74,7 +74,7 @@ class SnapshotsTest {
             b.state = state;
             b.created = 1;
             b.purgedSnaps = purged;
-            b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
+            b.mapping = new PgStats.UpActingMapping(List.of(0), 0, List.of(0), 0, 1);
         });
         TreeMap<PgId, PgStats> pgs = new TreeMap<>(Map.of(pg, stats));
         mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, pgs, map().epoch(), Map.of()));

@@ -16,8 +16,8 @@ import io.spirula.common.message.mon.MonCommand;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.osd.OsdBoot;
 import io.spirula.common.message.osd.OsdSuperblock;
-import io.spirula.common.mgrlink.ManagerLink;
-import io.spirula.common.mgrlink.MonitorLink;
+import io.spirula.common.mgrlink.MgrToMonInterface;
+import io.spirula.common.mgrlink.MonToMgrInterface;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.Messenger;
@@ -28,7 +28,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mgr.daemon.MgrDaemon;
-import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mgr.prometheus.PrometheusModule;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.store.KeyValueStore;
@@ -54,7 +54,7 @@ final class TestMonitor {
     final FakeConnection admin = new FakeConnection(EntityName.client("admin"), "allow *", 9999);
     Dispatcher monitor = (c, m) -> {};
     Dispatcher manager = (c, m) -> {};
-    private final ModuleClients clients;
+    private final ModuleClientFactories clients;
     private @Nullable MgrDaemon mgr;
     MonDaemon daemon;
     /** The features that the monitor requires of its peers. */
@@ -69,15 +69,15 @@ final class TestMonitor {
         this(new MemoryKeyValueStore(), true);
     }
 
-    TestMonitor(ModuleClients clients) {
+    TestMonitor(ModuleClientFactories clients) {
         this(new MemoryKeyValueStore(), true, clients);
     }
 
     TestMonitor(KeyValueStore store, boolean isNew) {
-        this(store, isNew, ModuleClients.NONE);
+        this(store, isNew, ModuleClientFactories.NONE);
     }
 
-    private TestMonitor(KeyValueStore store, boolean isNew, ModuleClients clients) {
+    private TestMonitor(KeyValueStore store, boolean isNew, ModuleClientFactories clients) {
         this.clients = clients;
         this.store = store;
         if (isNew) {
@@ -119,7 +119,7 @@ final class TestMonitor {
                 this::createManager);
     }
 
-    private MgrDaemon createManager(MonitorLink link, ManagerLink.Context context) {
+    private MgrDaemon createManager(MgrToMonInterface link, MonToMgrInterface.StartupContext context) {
         var env = new MgrDaemon.Env(
                 new ManagerReactor(),
                 new Random(2),

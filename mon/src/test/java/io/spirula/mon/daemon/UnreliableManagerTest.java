@@ -2,11 +2,11 @@ package io.spirula.mon.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.osd.PgStatsReport;
-import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
@@ -42,7 +42,7 @@ class UnreliableManagerTest {
         PgStats clean = PgStats.EMPTY.with(b -> {
             b.reportedEpoch = epoch;
             b.state = PgState.ACTIVE | PgState.CLEAN;
-            b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
+            b.mapping = new PgStats.UpActingMapping(List.of(0), 0, List.of(0), 0, 1);
         });
         var pgs = new TreeMap<>(Map.of(new PgId(1, 0), clean));
         mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, pgs, epoch, Map.of()));
@@ -54,7 +54,9 @@ class UnreliableManagerTest {
 
     private void tell(String prefix) {
         List<String> words = List.of("{\"prefix\":\"" + prefix + "\"}");
-        mon.daemon.adminCommands().run(CommandCall.parse(words, Bytes.EMPTY, CommandCall.Caller.NOBODY), reply -> {});
+        mon.daemon
+                .adminCommands()
+                .run(CommandInvocation.parse(words, Bytes.EMPTY, CommandInvocation.Caller.NOBODY), reply -> {});
         mon.pass(Duration.ofSeconds(1));
     }
 
@@ -83,14 +85,14 @@ class UnreliableManagerTest {
 
     @Test
     void aManagerDropsItsStatisticsWhenItLearnsThatAnotherWasActiveMeanwhile() {
-        MonitorState s = mon.mgr().store().cluster().state();
+        MonitorStateSnapshot s = mon.mgr().store().cluster().state();
         var ofOtherLeader = s.mgrMap().with(s.mgrMap().epoch() + 1, b -> {
             b.activeAddrs = EntityAddrs.of(EntityAddr.msgr2("127.0.0.2", 6800, 1));
             b.activeChange = s.mgrMap().activeChange().plusSeconds(60);
         });
         mon.mgr()
-                .update(new MonitorState(
-                        MonitorState.Role.PAUSED,
+                .update(new MonitorStateSnapshot(
+                        MonitorStateSnapshot.ManagerRole.PAUSED,
                         s.term(),
                         s.quorum(),
                         s.leader(),

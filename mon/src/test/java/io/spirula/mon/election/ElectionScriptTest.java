@@ -53,21 +53,21 @@ class ElectionScriptTest {
                     script.add(rank + " writes epoch " + e.epoch());
                     on(rank, e.then());
                 }
-                case ElectionEffect.Join e -> {
+                case ElectionEffect.ElectionStarted e -> {
                     quorums.remove(rank);
                     leaders.remove(rank);
                 }
                 case ElectionEffect.SendPropose e -> {
                     for (int to = 0; to < 3; to++) {
                         if (to != rank) {
-                            send(rank, to, "propose " + e.epoch(), new ElectionEvent.Propose(rank, e.epoch()));
+                            send(rank, to, "propose " + e.epoch(), new ElectionEvent.ProposalReceived(rank, e.epoch()));
                         }
                     }
                 }
                 case ElectionEffect.ResendPropose e ->
-                    send(rank, e.to(), "propose " + e.epoch(), new ElectionEvent.Propose(rank, e.epoch()));
+                    send(rank, e.to(), "propose " + e.epoch(), new ElectionEvent.ProposalReceived(rank, e.epoch()));
                 case ElectionEffect.SendAck e ->
-                    send(rank, e.to(), "ack " + e.epoch(), new ElectionEvent.Ack(rank, e.epoch()));
+                    send(rank, e.to(), "ack " + e.epoch(), new ElectionEvent.VoteReceived(rank, e.epoch()));
                 case ElectionEffect.SendVictory e ->
                     e.quorum().stream()
                             .filter(to -> to != rank)
@@ -75,13 +75,13 @@ class ElectionScriptTest {
                                     rank,
                                     to,
                                     "victory " + e.epoch(),
-                                    new ElectionEvent.Victory(rank, e.epoch(), e.quorum())));
-                case ElectionEffect.Win e -> {
+                                    new ElectionEvent.PeerDeclaredVictory(rank, e.epoch(), e.quorum())));
+                case ElectionEffect.BecomeLeader e -> {
                     quorums.put(rank, e.quorum());
                     leaders.put(rank, rank);
                     script.add(rank + " leads " + e.quorum() + " in epoch " + e.epoch());
                 }
-                case ElectionEffect.Lose e -> {
+                case ElectionEffect.BecomePeon e -> {
                     quorums.put(rank, e.quorum());
                     leaders.put(rank, e.leader());
                     script.add(rank + " follows " + e.leader() + " in epoch " + e.epoch());
@@ -437,7 +437,7 @@ class ElectionScriptTest {
         score(0, 1, 0.9999);
         score(2, 0, 0.5);
         mail.clear();
-        on(2, new ElectionEvent.Propose(1, 3));
+        on(2, new ElectionEvent.ProposalReceived(1, 3));
         deliver(2, 0);
         assertThat(script).last().isEqualTo("2 -> 0 propose 3");
         deliverAll();

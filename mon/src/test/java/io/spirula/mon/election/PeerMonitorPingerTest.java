@@ -35,7 +35,7 @@ class PeerMonitorPingerTest {
 
     private record Way(String from, String to) {}
 
-    private final class Mon implements Elector.Network {
+    private final class Mon implements Elector.ElectionMessageSender {
         private final String name;
         private final KeyValueStore store = new MemoryKeyValueStore();
         private ConnectivityScoreStore connectivity;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DownOutTrackerTest {
     private static final OsdMap MAP = Racks.of(2, 5, 2);
 
-    private static List<Integer> due(OsdMap map, long seconds, FailureSettings settings) {
+    private static List<Integer> due(OsdMap map, long seconds, OsdFailureSettings settings) {
         DownOutTracker down = new DownOutTracker();
         down.follow(map, 0);
         return down.due(map, FailureFixtures.at(seconds), settings).stream()
@@ -49,7 +49,7 @@ class DownOutTrackerTest {
     @Test
     void whatWasLaggyBeforeStaysInForLonger() {
         OsdMap map = Racks.with(Racks.down(MAP, 3), 3, o -> o.withXInfo(OsdXInfo.NONE.withLaggy(1, 100)));
-        FailureSettings settings = FailureFixtures.settings("mon osd laggy halflife = 1000000000");
+        OsdFailureSettings settings = FailureFixtures.settings("mon osd laggy halflife = 1000000000");
         assertThat(due(map, 690, settings)).isEmpty();
         assertThat(due(map, 700, settings)).containsExactly(3);
         assertThat(due(map, 600, FailureFixtures.settings("mon osd adjust down out interval = false")))
@@ -85,7 +85,7 @@ class DownOutTrackerTest {
     @Test
     void aRackThatIsDownAsAWholeStaysInAndIsTimedAnew() {
         OsdMap rack = Racks.down(MAP, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
-        FailureSettings settings = FailureFixtures.settings("mon osd min in ratio = 0");
+        OsdFailureSettings settings = FailureFixtures.settings("mon osd min in ratio = 0");
         assertThat(due(rack, 900, settings)).isEmpty();
         assertThat(due(
                         rack,
@@ -108,7 +108,7 @@ class DownOutTrackerTest {
 
     @Test
     void aLargerBucketStaysInIfTheHierarchyLacksTheTypeOfTheLimit() {
-        FailureSettings settings = FailureFixtures.settings("mon osd down out subtree limit = chassis");
+        OsdFailureSettings settings = FailureFixtures.settings("mon osd down out subtree limit = chassis");
         assertThat(due(Racks.down(MAP, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9), 900, settings))
                 .isEmpty();
         assertThat(due(Racks.down(MAP, 4, 5), 900, settings)).containsExactly(4, 5);

@@ -10,13 +10,13 @@ import io.spirula.common.types.EntityType;
 final class FailureFixtures {
     private FailureFixtures() {}
 
-    static FailureSettings settings(String... lines) {
+    static OsdFailureSettings settings(String... lines) {
         CephConf conf = CephConf.parse("[global]\n" + String.join("\n", lines) + "\n", "test");
-        return FailureSettings.of(Config.of(new EntityName(EntityType.MON, "a"), conf));
+        return OsdFailureSettings.of(Config.of(new EntityName(EntityType.MON, "a"), conf));
     }
 
     /** Returns the moment that is a number of seconds after the start. */
-    static CurrentTime at(long seconds) {
-        return new CurrentTime(Racks.NOW.plusSeconds(seconds), seconds * 1_000_000_000L);
+    static WallAndMonotonicTime at(long seconds) {
+        return new WallAndMonotonicTime(Racks.NOW.plusSeconds(seconds), seconds * 1_000_000_000L);
     }
 }

@@ -48,7 +48,7 @@ class OsdFailureReportsTest {
         for (String reporter : reporters.split(" ")) {
             reports.add(0, Integer.parseInt(reporter), 0);
         }
-        FailureSettings settings = FailureFixtures.settings(
+        OsdFailureSettings settings = FailureFixtures.settings(
                 "mon osd reporter subtree level = " + level, "mon osd min down reporters = " + needed);
         assertThat(reports.judge(MAP, 0, FailureFixtures.at(seconds), settings) != null)
                 .isEqualTo(goesDown);
@@ -87,7 +87,7 @@ class OsdFailureReportsTest {
     void whatWasLaggyBeforeIsWaitedForLongerAndLessSoTheLongerItLasts() {
         OsdMap laggy = Racks.with(MAP, 0, o -> o.withXInfo(OsdXInfo.NONE.withLaggy(0.5, 100)));
         OsdFailureReports reports = reported(0, 2, 4);
-        FailureSettings settings = FailureFixtures.settings("mon osd laggy halflife = 60");
+        OsdFailureSettings settings = FailureFixtures.settings("mon osd laggy halflife = 60");
         // The grace is 20 s plus, after one half-life, half of 100 s times one half.
         assertThat(reports.judge(laggy, 0, FailureFixtures.at(40), settings)).isNull();
         OsdFailureReports.MarkDownDecision verdict = reports.judge(laggy, 0, FailureFixtures.at(60), settings);
@@ -107,7 +107,7 @@ class OsdFailureReportsTest {
         OsdXInfo history = OsdXInfo.NONE.withLaggy(1, 60).withDownStamp(Racks.NOW);
         OsdMap laggy = Racks.with(MAP, 4, o -> o.withXInfo(history));
         OsdFailureReports reports = reported(0, 2, 4);
-        FailureSettings settings = FailureFixtures.settings("mon osd laggy halflife = 1000000");
+        OsdFailureSettings settings = FailureFixtures.settings("mon osd laggy halflife = 1000000");
         assertThat(reports.judge(laggy, 0, FailureFixtures.at(49), settings))
                 .isNull(); // The grace is 20 s plus half of 60 s.
         assertThat(reports.judge(laggy, 0, FailureFixtures.at(50), settings)).isNotNull();
@@ -119,7 +119,7 @@ class OsdFailureReportsTest {
         for (int target = 0; target < 7; target++) {
             reports.add(target, 7, 0);
         }
-        FailureSettings settings =
+        OsdFailureSettings settings =
                 FailureFixtures.settings("mon osd min down reporters = 1", "mon osd min up ratio = 0.75");
         // With 2 of the 8 OSDs down, the ratio is just met, so one more may be marked down. With 3 down it is not.
         assertThat(reports.judge(MAP, FailureFixtures.at(100), settings)).hasSize(3);

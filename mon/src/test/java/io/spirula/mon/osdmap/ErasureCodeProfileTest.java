@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.command.CommandException;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.maps.Racks;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
@@ -39,7 +39,8 @@ class ErasureCodeProfileTest {
         Map<String, String> settings = settings(given);
 
         if (result == 0) {
-            assertThat(CommandOutputs.braced(ErasureCodeProfile.of(settings).values()))
+            assertThat(CommandOutputFormats.braced(
+                            ErasureCodeProfile.of(settings).values()))
                     .isEqualTo("{" + answer + "}");
         } else {
             assertThatThrownBy(() -> ErasureCodeProfile.of(settings))

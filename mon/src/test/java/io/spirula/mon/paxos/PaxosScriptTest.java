@@ -65,7 +65,7 @@ class PaxosScriptTest {
         epoch += 2;
         mail.clear();
         for (int member : quorum) {
-            on(member, new PaxosEvent.Restart());
+            on(member, new PaxosEvent.QuorumEnded());
             if (member != leader) {
                 on(member, new PaxosEvent.PeonInit(epoch, leader));
             }
@@ -249,9 +249,9 @@ class PaxosScriptTest {
         deliverAll();
         reactor.pass(Duration.ofSeconds(5));
         assertThat(members).noneMatch(Paxos::isReadable);
-        on(0, new PaxosEvent.TimedOut(PaxosEvent.Timeout.RENEW));
+        on(0, new PaxosEvent.TimedOut(PaxosEvent.TimeoutKind.RENEW));
         deliverAll();
-        on(0, new PaxosEvent.TimedOut(PaxosEvent.Timeout.RENEW));
+        on(0, new PaxosEvent.TimedOut(PaxosEvent.TimeoutKind.RENEW));
         deliverAll();
         assertThat(members).allMatch(Paxos::isReadable);
     }
@@ -262,8 +262,8 @@ class PaxosScriptTest {
         deliverAll();
         script.clear();
         reactor.pass(Duration.ofSeconds(11));
-        on(0, new PaxosEvent.TimedOut(PaxosEvent.Timeout.RENEW));
-        on(1, new PaxosEvent.TimedOut(PaxosEvent.Timeout.LEASE));
+        on(0, new PaxosEvent.TimedOut(PaxosEvent.TimeoutKind.RENEW));
+        on(1, new PaxosEvent.TimedOut(PaxosEvent.TimeoutKind.LEASE));
         assertThat(script)
                 .containsExactly(
                         "0 leaves: rank 1 has not acknowledged a lease in time",

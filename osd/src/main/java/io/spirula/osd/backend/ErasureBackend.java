@@ -53,7 +53,7 @@ public final class ErasureBackend implements PgBackend {
      */
     private record EncodedWrite(
             ObjectId object, List<List<ObjectChange>> shards, Map<ObjectId, PreWriteObjectState> old)
-            implements PreparedWrite {
+            implements OldDataForOverwrite {
         static final EncodedWrite NOTHING = new EncodedWrite(ObjectId.MIN, List.of(), Map.of());
     }
 
@@ -109,7 +109,7 @@ public final class ErasureBackend implements PgBackend {
 
     @Override
     public void read(
-            ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadCallback done) {
+            ObjectId object, ObjectInfo.VersionAndSize info, long offset, long length, ObjectStore.ReadCallback done) {
         long size = info.size();
         long end = length <= 0 ? size : Math.min(size, offset + length);
         if (offset >= end) {
@@ -125,7 +125,7 @@ public final class ErasureBackend implements PgBackend {
     }
 
     @Override
-    public void prepare(OpExecution write, Consumer<PreparedWrite> ready, IntConsumer failed) {
+    public void prepare(OpExecution write, Consumer<OldDataForOverwrite> ready, IntConsumer failed) {
         if (write.mayPrepare(StripeUpdate.paddingBytes(layout, write.changes()))) {
             new WritePreparation(write, ready, failed).start();
         } else {
@@ -136,14 +136,14 @@ public final class ErasureBackend implements PgBackend {
     /** Reads the old data that a write changes, and encodes the new data. */
     private final class WritePreparation {
         private final ObjectId object;
-        private final ObjectInfo.Summary before;
+        private final ObjectInfo.VersionAndSize before;
         private final List<ObjectChange> changes;
-        private final Consumer<PreparedWrite> ready;
+        private final Consumer<OldDataForOverwrite> ready;
         private final IntConsumer failed;
         private final int startedIn = interval;
         private final Map<Extent, Bytes> old = new HashMap<>();
 
-        WritePreparation(OpExecution write, Consumer<PreparedWrite> ready, IntConsumer failed) {
+        WritePreparation(OpExecution write, Consumer<OldDataForOverwrite> ready, IntConsumer failed) {
             object = write.context().id();
             before = write.context().summary();
             changes = write.changes();
@@ -193,8 +193,8 @@ public final class ErasureBackend implements PgBackend {
         }
 
         /** Returns the version and the size of an object, or an empty result if this OSD's onode of it is damaged. */
-        private Optional<ObjectInfo.Summary> infoOf(ObjectId id) {
-            return Optional.ofNullable(ObjectInfo.Summary.read(pg.readableAttribute(id, ObjectInfo.ATTRIBUTE)));
+        private Optional<ObjectInfo.VersionAndSize> infoOf(ObjectId id) {
+            return Optional.ofNullable(ObjectInfo.VersionAndSize.read(pg.readableAttribute(id, ObjectInfo.ATTRIBUTE)));
         }
 
         /**
@@ -222,14 +222,14 @@ public final class ErasureBackend implements PgBackend {
          *
          * @param later the changes that apply to the data of {@code source}
          */
-        private void readOld(ObjectId source, ObjectInfo.Summary info, List<ObjectChange> later) {
+        private void readOld(ObjectId source, ObjectInfo.VersionAndSize info, List<ObjectChange> later) {
             StripeUpdate update = new StripeUpdate(layout, object, info.size(), !source.equals(object));
             for (ObjectChange change : later) {
                 if (change.object().equals(object)) {
                     update.add(change);
                 }
             }
-            JoinedReads all = new JoinedReads();
+            ReadCompletionBarrier all = new ReadCompletionBarrier();
             for (Extent range : update.needed()) {
                 read(source, info, range.offset(), range.length(), all.add(data -> old.put(range, data)));
             }
@@ -289,7 +289,7 @@ public final class ErasureBackend implements PgBackend {
         List<ObjectChange> all = new ArrayList<>(changes.size() + 1);
         for (ObjectChange change : changes) {
             if (!StripeUpdate.isOfData(change)) {
-                all.add(shards.isEmpty() ? change : ShardPosition.stamp(change, shard));
+                all.add(shards.isEmpty() ? change : ShardPositionAttribute.stamp(change, shard));
             } else if (!change.object().equals(object)) {
                 throw new IllegalStateException("the write to " + change.object() + " was not prepared");
             }
@@ -303,7 +303,7 @@ public final class ErasureBackend implements PgBackend {
     @Override
     public void submit(
             List<LogEntryWithChanges> steps,
-            PreparedWrite prepared,
+            OldDataForOverwrite prepared,
             PgFastInfo info,
             EVersion trimTo,
             Runnable durable) {
@@ -313,9 +313,9 @@ public final class ErasureBackend implements PgBackend {
         PgWrite write = PgWrite.of(
                 maySkip && old != null ? List.of(skippedEntries.skipping(steps.getFirst(), data.shards, old)) : steps,
                 info);
-        ShardBuffers.eachData(data.shards, PooledBuffer::retain); // several members may get the same shard
+        ShardBufferAllocator.eachData(data.shards, PooledBuffer::retain); // several members may get the same shard
         long tid = queue.add(write, () -> {
-            ShardBuffers.eachData(data.shards, PooledBuffer::release);
+            ShardBufferAllocator.eachData(data.shards, PooledBuffer::release);
             durable.run();
             settleLater();
         });
@@ -331,12 +331,12 @@ public final class ErasureBackend implements PgBackend {
         }
         List<ObjectChange> changes =
                 ofShard(write.changes(), data.object, data.shards, pg.self().shard());
-        changes.replaceAll(ShardBuffers::forStore);
+        changes.replaceAll(ShardBufferAllocator::forStore);
         // A lost object is deleted without preparation, even if its onode is damaged. That cannot be undone.
         boolean canUndo = prepared instanceof EncodedWrite || store.unchangeable(collection, touching(changes)) == null;
-        UndoableWrite own = canUndo
-                ? UndoableWrite.of(write.newest().version(), changes, data.old)
-                : new UndoableWrite(changes, List.of());
+        RollbackableShardWrite own = canUndo
+                ? RollbackableShardWrite.of(write.newest().version(), changes, data.old)
+                : new RollbackableShardWrite(changes, List.of());
         Transaction transaction = new Transaction().addAll(collection, own.changes());
         pg.log().rollbacks().trim(queue.lastDurable(), transaction);
         pg.log().rollbacks().add(write.newest().version(), own.undo());
@@ -431,8 +431,8 @@ public final class ErasureBackend implements PgBackend {
     private void apply(
             OsdRepOp message, int epoch, PgWrite write, Optional<Map<ObjectId, PreWriteObjectState>> before) {
         EVersion version = write.newest().version();
-        UndoableWrite own = before.map(old -> UndoableWrite.of(version, write.changes(), old))
-                .orElse(UndoableWrite.NONE);
+        RollbackableShardWrite own = before.map(old -> RollbackableShardWrite.of(version, write.changes(), old))
+                .orElse(RollbackableShardWrite.NONE);
         if (before.isEmpty()) {
             applied.copies().add(write.changes());
         }

@@ -27,8 +27,8 @@ final class InFlightWriteQueue {
      * The replicas or shards to which the primary sends writes in one peering interval, and the last_complete_ondisk
      * that each has reported.
      */
-    private record ReplicaProgress(int intervalStart, List<PgShard> others, EVersion[] lastCompleteOndisk) {
-        static final ReplicaProgress NONE = new ReplicaProgress(0, List.of(), new EVersion[0]);
+    private record ReplicaCommitProgress(int intervalStart, List<PgShard> others, EVersion[] lastCompleteOndisk) {
+        static final ReplicaCommitProgress NONE = new ReplicaCommitProgress(0, List.of(), new EVersion[0]);
     }
 
     private static final class Write {
@@ -54,7 +54,7 @@ final class InFlightWriteQueue {
 
     private final PgContext pg;
     private final ArrayDeque<Write> queue = new ArrayDeque<>();
-    private ReplicaProgress members = ReplicaProgress.NONE;
+    private ReplicaCommitProgress members = ReplicaCommitProgress.NONE;
     private EVersion lastDurable = EVersion.ZERO;
     private EVersion localOndisk = EVersion.ZERO;
     private long lastTid;
@@ -72,7 +72,7 @@ final class InFlightWriteQueue {
         queue.clear();
         EVersion[] complete = new EVersion[others.size()];
         Arrays.fill(complete, EVersion.ZERO);
-        members = new ReplicaProgress(intervalStart, List.copyOf(others), complete);
+        members = new ReplicaCommitProgress(intervalStart, List.copyOf(others), complete);
         lastDurable = lastUpdate;
         localOndisk = lastUpdate;
     }
@@ -80,7 +80,7 @@ final class InFlightWriteQueue {
     /** Drops all writes in flight without completing them, because the peering interval has ended. */
     void stop() {
         queue.clear();
-        members = ReplicaProgress.NONE;
+        members = ReplicaCommitProgress.NONE;
     }
 
     /** Returns the replicas or shards to which the primary sends writes. */
@@ -127,7 +127,7 @@ final class InFlightWriteQueue {
 
     /** Builds the sub-op that tells a replica or shard to apply a write. */
     OsdRepOp message(long tid, PgWrite write, EVersion trimTo, PgShard to, EVersion durable) {
-        PgWrite.EncodedParts parts = write.encode();
+        PgWrite.EncodedLogAndData parts = write.encode();
         PgLogEntry newest = write.newest();
         return new OsdRepOp(
                 tid,

@@ -36,7 +36,7 @@ record LocalShardReader(ObjectStore store, CollectionId collection, StripeLayout
     private SortedMap<Bytes, Bytes> attributes(ObjectId object) {
         try {
             SortedMap<Bytes, Bytes> found = store.attributes(collection, object);
-            return ShardPosition.isRight(found, position) ? found : Collections.emptySortedMap();
+            return ShardPositionAttribute.isRight(found, position) ? found : Collections.emptySortedMap();
         } catch (StoreException e) {
             return Collections.emptySortedMap();
         }
@@ -86,11 +86,12 @@ record LocalShardReader(ObjectStore store, CollectionId collection, StripeLayout
     /** Returns 0 if a shard is as expected, and otherwise {@link #NEWER} or EIO. */
     private int check(ObjectId object, ExpectedShardState expected) {
         try {
-            ObjectInfo.Summary info =
-                    ObjectInfo.Summary.read(store.attribute(collection, object, ObjectInfo.ATTRIBUTE));
+            ObjectInfo.VersionAndSize info =
+                    ObjectInfo.VersionAndSize.read(store.attribute(collection, object, ObjectInfo.ATTRIBUTE));
             if (info == null
                     || info.version().compareTo(expected.oldest()) < 0
-                    || !ShardPosition.isRight(store.attribute(collection, object, ShardPosition.ATTRIBUTE), position)) {
+                    || !ShardPositionAttribute.isRight(
+                            store.attribute(collection, object, ShardPositionAttribute.ATTRIBUTE), position)) {
                 return -Errno.EIO;
             }
             if (info.version().compareTo(expected.newest()) > 0) {

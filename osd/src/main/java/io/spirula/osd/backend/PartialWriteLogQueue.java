@@ -107,8 +107,8 @@ final class PartialWriteLogQueue {
      * write may skip shards.
      */
     private static boolean haveSameSizes(Bytes before, Bytes after) {
-        ObjectInfo.Summary one = ObjectInfo.Summary.read(before);
-        ObjectInfo.Summary other = ObjectInfo.Summary.read(after);
+        ObjectInfo.VersionAndSize one = ObjectInfo.VersionAndSize.read(before);
+        ObjectInfo.VersionAndSize other = ObjectInfo.VersionAndSize.read(after);
         return before.size() == after.size() && one != null && other != null && one.size() == other.size();
     }
 

@@ -30,9 +30,9 @@ public interface PgBackend {
     default void stop() {}
 
     /** The result of {@link #prepare}: the old data that a partial overwrite of an object depends on. */
-    interface PreparedWrite {
+    interface OldDataForOverwrite {
         /** A write that needs no old data, such as one that changes attributes only. */
-        PreparedWrite NONE = new PreparedWrite() {};
+        OldDataForOverwrite NONE = new OldDataForOverwrite() {};
     }
 
     /**
@@ -51,8 +51,8 @@ public interface PgBackend {
      * @param ready gets the result, before this method returns if nothing has to be read
      * @param failed gets the errno instead
      */
-    default void prepare(OpExecution write, Consumer<PreparedWrite> ready, IntConsumer failed) {
-        ready.accept(PreparedWrite.NONE);
+    default void prepare(OpExecution write, Consumer<OldDataForOverwrite> ready, IntConsumer failed) {
+        ready.accept(OldDataForOverwrite.NONE);
     }
 
     /**
@@ -67,7 +67,7 @@ public interface PgBackend {
      */
     void submit(
             List<LogEntryWithChanges> steps,
-            PreparedWrite prepared,
+            OldDataForOverwrite prepared,
             PgFastInfo info,
             EVersion trimTo,
             Runnable durable);
@@ -77,7 +77,7 @@ public interface PgBackend {
      *
      * @param info the object's version and size
      */
-    void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadCallback done);
+    void read(ObjectId object, ObjectInfo.VersionAndSize info, long offset, long length, ObjectStore.ReadCallback done);
 
     /** Returns the reader of the PG's erasure-coded shards, or null in a replicated pool. */
     default @Nullable ShardReader shards() {

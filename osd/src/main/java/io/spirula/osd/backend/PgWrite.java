@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PgWrite {
     /** The two parts of the encoding: the log records with the changes, and the written data. */
-    record EncodedParts(Bytes head, Bytes data) {}
+    record EncodedLogAndData(Bytes head, Bytes data) {}
 
     /**
      * An empty write, used with {@link #after} to send a shard only the log entries of the partial writes that skipped
@@ -156,10 +156,10 @@ public final class PgWrite {
                 .toList());
     }
 
-    EncodedParts encode() {
+    EncodedLogAndData encode() {
         Encoder out = new Encoder(256 + 768 * records.size()).list(records, (record, o) -> o.bytes(record.encoded()));
         Bytes data = ObjectChangeCodec.encode(changes, out);
-        return new EncodedParts(out.toBytes(), data);
+        return new EncodedLogAndData(out.toBytes(), data);
     }
 
     /**

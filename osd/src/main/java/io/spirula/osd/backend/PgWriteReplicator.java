@@ -9,11 +9,11 @@ import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.osd.layout.StripeLayout;
+import io.spirula.osd.op.ClientRequestOrigin;
 import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.op.OpOrigin;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.pgcore.PgContext;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -119,15 +119,15 @@ public final class PgWriteReplicator {
      * Commits changes and their PG log entries atomically on this OSD and all replicas, and then runs {@code durable}.
      */
     public void write(List<LogEntryWithChanges> steps, Runnable durable) {
-        write(steps, PgBackend.PreparedWrite.NONE, durable);
+        write(steps, PgBackend.OldDataForOverwrite.NONE, durable);
     }
 
     /**
      * Commits a {@linkplain PgBackend#prepare prepared} write atomically on this OSD and all replicas, and then runs
      * {@code durable}.
      */
-    public void write(List<LogEntryWithChanges> steps, PgBackend.PreparedWrite prepared, Runnable durable) {
-        PgMembers members = pg.members();
+    public void write(List<LogEntryWithChanges> steps, PgBackend.OldDataForOverwrite prepared, Runnable durable) {
+        PgPeeringView members = pg.members();
         EVersion trimTo = members.trimTarget(queue.minLastCompleteOndisk());
         long userVersion = members.info().lastUserVersion();
         boolean deletes = false;
@@ -149,7 +149,7 @@ public final class PgWriteReplicator {
      * the changes.
      */
     public OpExecution begin(ObjectContext context) {
-        OpOrigin source = new OpOrigin(ReqId.NONE, EntityAddr.NONE, Instant.EPOCH);
+        ClientRequestOrigin source = new ClientRequestOrigin(ReqId.NONE, EntityAddr.NONE, Instant.EPOCH);
         return new OpExecution(pg.environment(), context, source, List.of());
     }
 

@@ -41,16 +41,16 @@ record PreWriteObjectState(long size, SortedMap<Bytes, Bytes> attributes, Sorted
      */
     static void read(
             LocalShardReader own, Map<ObjectId, EVersion> versions, List<ObjectChange> changes, ReadCallback done) {
-        Map<ObjectId, WriteEffect> objects = new LinkedHashMap<>();
+        Map<ObjectId, ObjectRoleInWrite> objects = new LinkedHashMap<>();
         for (ObjectChange change : changes) {
             if (change instanceof ObjectChange.Clone) {
-                objects.putIfAbsent(change.object(), WriteEffect.CLONED);
+                objects.putIfAbsent(change.object(), ObjectRoleInWrite.CLONED);
             }
             boolean replaces = change instanceof ObjectChange.Remove
                     || change instanceof ObjectChange.Clone
                     || change instanceof ObjectChange.Rename;
-            if (replaces || objects.get(change.changed()) != WriteEffect.REPLACED) {
-                objects.put(change.changed(), replaces ? WriteEffect.REPLACED : WriteEffect.CHANGED);
+            if (replaces || objects.get(change.changed()) != ObjectRoleInWrite.REPLACED) {
+                objects.put(change.changed(), replaces ? ObjectRoleInWrite.REPLACED : ObjectRoleInWrite.CHANGED);
             }
         }
         own.store().lookUp(() -> metadata(own, versions, objects), found -> {
@@ -59,20 +59,20 @@ record PreWriteObjectState(long size, SortedMap<Bytes, Bytes> attributes, Sorted
     }
 
     /** How a write uses an object: as the source of a clone, by changing it, or by replacing it. */
-    private enum WriteEffect {
+    private enum ObjectRoleInWrite {
         CLONED,
         CHANGED,
         REPLACED
     }
 
     private static Optional<Map<ObjectId, PreWriteObjectState>> metadata(
-            LocalShardReader own, Map<ObjectId, EVersion> versions, Map<ObjectId, WriteEffect> objects) {
+            LocalShardReader own, Map<ObjectId, EVersion> versions, Map<ObjectId, ObjectRoleInWrite> objects) {
         Map<ObjectId, PreWriteObjectState> found = new LinkedHashMap<>();
         try {
-            for (Map.Entry<ObjectId, WriteEffect> e : objects.entrySet()) {
+            for (Map.Entry<ObjectId, ObjectRoleInWrite> e : objects.entrySet()) {
                 ObjectId object = e.getKey();
                 EVersion version = versions.get(object);
-                if (e.getValue() == WriteEffect.REPLACED && (version == null || version.equals(EVersion.ZERO))) {
+                if (e.getValue() == ObjectRoleInWrite.REPLACED && (version == null || version.equals(EVersion.ZERO))) {
                     continue; // a new object, or one that is deleted
                 }
                 long size = own.store().size(own.collection(), object);
@@ -80,10 +80,10 @@ record PreWriteObjectState(long size, SortedMap<Bytes, Bytes> attributes, Sorted
                         size < 0 ? new TreeMap<>() : own.store().attributes(own.collection(), object);
                 PreWriteObjectState old = new PreWriteObjectState(size, attributes, new TreeMap<>());
                 if (!old.isIntact(own.layout(), own.position(), version)
-                        || size < 0 && e.getValue() == WriteEffect.CLONED) {
+                        || size < 0 && e.getValue() == ObjectRoleInWrite.CLONED) {
                     return Optional.empty();
                 }
-                if (e.getValue() == WriteEffect.CHANGED) {
+                if (e.getValue() == ObjectRoleInWrite.CHANGED) {
                     found.put(object, old);
                 }
             }
@@ -102,11 +102,11 @@ record PreWriteObjectState(long size, SortedMap<Bytes, Bytes> attributes, Sorted
         if (size < 0) {
             return version == null || version.equals(EVersion.ZERO);
         }
-        ObjectInfo.Summary info = ObjectInfo.Summary.read(attributes.get(ObjectInfo.ATTRIBUTE));
+        ObjectInfo.VersionAndSize info = ObjectInfo.VersionAndSize.read(attributes.get(ObjectInfo.ATTRIBUTE));
         return info != null
                 && (version == null || version.equals(info.version()))
                 && size == layout.shardSize(position, info.size())
-                && ShardPosition.isRight(attributes, position);
+                && ShardPositionAttribute.isRight(attributes, position);
     }
 
     /** Reads the old data that a write changes. */
@@ -115,7 +115,7 @@ record PreWriteObjectState(long size, SortedMap<Bytes, Bytes> attributes, Sorted
             List<ObjectChange> changes,
             Map<ObjectId, PreWriteObjectState> found,
             ReadCallback done) {
-        JoinedReads reads = new JoinedReads();
+        ReadCompletionBarrier reads = new ReadCompletionBarrier();
         BiConsumer<ObjectId, Extent> read = (object, range) -> {
             PreWriteObjectState old = Objects.requireNonNull(found.get(object));
             Consumer<Bytes> keep = data -> old.data.put(range.offset(), data);

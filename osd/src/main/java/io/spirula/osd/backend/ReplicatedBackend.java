@@ -19,14 +19,14 @@ record ReplicatedBackend(PgContext pg, InFlightWriteQueue queue, ReplicaWriteApp
 
     @Override
     public void read(
-            ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadCallback done) {
+            ObjectId object, ObjectInfo.VersionAndSize info, long offset, long length, ObjectStore.ReadCallback done) {
         pg.store().read(pg.collection(), object, offset, length, done);
     }
 
     @Override
     public void submit(
             List<LogEntryWithChanges> steps,
-            PreparedWrite prepared,
+            OldDataForOverwrite prepared,
             PgFastInfo info,
             EVersion trimTo,
             Runnable durable) {

@@ -65,7 +65,7 @@ public final class ShardReader {
     }
 
     /** The object version to read, and the shard ({@code witness}) that reported it as the newest. */
-    private record ObjectVersionToRead(ObjectId object, ObjectInfo.Summary info, PgShard witness) {}
+    private record ObjectVersionToRead(ObjectId object, ObjectInfo.VersionAndSize info, PgShard witness) {}
 
     private enum ReadPurpose {
         CLIENT,
@@ -122,7 +122,8 @@ public final class ShardReader {
     }
 
     /** Reads a range of an object, which must be within its size. */
-    void readObject(ObjectId object, ObjectInfo.Summary info, long offset, int length, ObjectStore.ReadCallback done) {
+    void readObject(
+            ObjectId object, ObjectInfo.VersionAndSize info, long offset, int length, ObjectStore.ReadCallback done) {
         Set<Integer> wanted = new TreeSet<>();
         long from = Long.MAX_VALUE;
         long to = 0;
@@ -137,7 +138,7 @@ public final class ShardReader {
         }
         long start = from;
         ObjectVersionToRead target = new ObjectVersionToRead(object, info, pg.self());
-        new Read(target, start, (int) (to - start), wanted, ReadPurpose.CLIENT, new ReadCallback() {
+        new EcObjectRead(target, start, (int) (to - start), wanted, ReadPurpose.CLIENT, new ReadCallback() {
                     @Override
                     public boolean isSent() {
                         return done.isForClient();
@@ -162,12 +163,12 @@ public final class ShardReader {
      * @param offset the position in the shards
      */
     public void restore(ObjectMetadata object, long offset, int length, Set<Integer> wanted, ReadCallback done) {
-        new Read(object.target(), offset, length, wanted, ReadPurpose.RECOVERY, done).start();
+        new EcObjectRead(object.target(), offset, length, wanted, ReadPurpose.RECOVERY, done).start();
     }
 
     /** Reads the same range of all shards as they are stored, without decoding. Fails if any shard cannot be read. */
     public void readStored(ObjectMetadata object, long offset, int length, ReadCallback done) {
-        new Read(object.target(), offset, length, layout.allShards(), ReadPurpose.COMPARISON, done).start();
+        new EcObjectRead(object.target(), offset, length, layout.allShards(), ReadPurpose.COMPARISON, done).start();
     }
 
     /**
@@ -245,8 +246,8 @@ public final class ShardReader {
             }
         };
         Consumer<OsdEcSubOpReadReply> answered = reply -> {
-            ObjectInfo.Summary theirs =
-                    ObjectInfo.Summary.read(reply.attributes().get(ObjectInfo.ATTRIBUTE));
+            ObjectInfo.VersionAndSize theirs =
+                    ObjectInfo.VersionAndSize.read(reply.attributes().get(ObjectInfo.ATTRIBUTE));
             once.accept(theirs != null && theirs.version().compareTo(version) > 0);
         };
         SubRead request = new SubRead(other, answered, () -> once.accept(false));
@@ -293,7 +294,7 @@ public final class ShardReader {
         gone.forEach(request -> request.gone.run());
     }
 
-    private final class Read {
+    private final class EcObjectRead {
         private final ObjectVersionToRead target;
         private final long offset;
         private final int length;
@@ -303,7 +304,7 @@ public final class ShardReader {
         private final int startedIn = interval;
         private final List<PgShard> bad = new ArrayList<>(0);
 
-        Read(
+        EcObjectRead(
                 ObjectVersionToRead target,
                 long offset,
                 int length,
@@ -389,7 +390,7 @@ public final class ShardReader {
      * decoding requires.
      */
     private final class ReadAttempt implements HedgedReadPolicy.PendingShardRead {
-        private final Read read;
+        private final EcObjectRead read;
         private final SortedMap<Integer, PgShard> available;
         private final Set<Integer> planned;
         /** The sub-chunks of each stripe unit to read; empty for whole units. */
@@ -402,7 +403,8 @@ public final class ShardReader {
         private Set<Integer> requested;
         private boolean over;
 
-        ReadAttempt(Read read, SortedMap<Integer, PgShard> available, Set<Integer> planned, List<SubChunks> parts) {
+        ReadAttempt(
+                EcObjectRead read, SortedMap<Integer, PgShard> available, Set<Integer> planned, List<SubChunks> parts) {
             this.read = read;
             this.available = available;
             this.planned = planned;

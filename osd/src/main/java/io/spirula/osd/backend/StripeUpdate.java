@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * the data shards that change are written.
  *
  * <p>A stripe that keeps no old data is encoded from the new data alone. Any other stripe needs a read-modify-write;
- * see {@link PartialStripe}.
+ * see {@link StripeReadModifyWrite}.
  */
 final class StripeUpdate {
     /** New content of a range. {@code data} is null if the range becomes zeros. */
-    private record Patch(long length, @Nullable Bytes data) {
-        Patch part(long from, long size) {
-            return new Patch(size, data == null ? null : data.slice((int) from, (int) size));
+    private record NewRangeContent(long length, @Nullable Bytes data) {
+        NewRangeContent part(long from, long size) {
+            return new NewRangeContent(size, data == null ? null : data.slice((int) from, (int) size));
         }
     }
 
@@ -37,14 +37,14 @@ final class StripeUpdate {
 
     private final StripeLayout layout;
     private final ObjectId object;
-    private final TreeMap<Long, Patch> patches = new TreeMap<>();
+    private final TreeMap<Long, NewRangeContent> patches = new TreeMap<>();
     /**
      * Whether the write first replaces the object by a clone (a snapshot rollback). A parity delta cannot be used then,
      * because the coding shards do not read the clone's old bytes, to which the delta would apply.
      */
     private final boolean isRestored;
     /** The changed stripes in which old data remains, in their order. {@link #needed} finds them. */
-    private final List<PartialStripe> partial = new ArrayList<>(2);
+    private final List<StripeReadModifyWrite> partial = new ArrayList<>(2);
 
     private long oldSize;
     /**
@@ -78,8 +78,9 @@ final class StripeUpdate {
     /** Adds the write's next change. Ignores changes that do not concern the object's data. */
     void add(ObjectChange change) {
         switch (change) {
-            case ObjectChange.Write w -> put(w.offset(), new Patch(w.data().size(), w.data()));
-            case ObjectChange.Zero z -> put(z.offset(), new Patch(z.length(), null));
+            case ObjectChange.Write w ->
+                put(w.offset(), new NewRangeContent(w.data().size(), w.data()));
+            case ObjectChange.Zero z -> put(z.offset(), new NewRangeContent(z.length(), null));
             case ObjectChange.Truncate t -> {
                 cut(t.size(), Long.MAX_VALUE);
                 kept = Math.min(kept, t.size());
@@ -107,7 +108,7 @@ final class StripeUpdate {
         return changed;
     }
 
-    private void put(long offset, Patch patch) {
+    private void put(long offset, NewRangeContent patch) {
         changed = true;
         if (patch.length > 0) {
             cut(offset, offset + patch.length);
@@ -118,18 +119,18 @@ final class StripeUpdate {
 
     /** Discards the write's pending new content in the byte range {@code from} to {@code to}. */
     private void cut(long from, long to) {
-        Map.Entry<Long, Patch> before = patches.lowerEntry(from);
+        Map.Entry<Long, NewRangeContent> before = patches.lowerEntry(from);
         if (before != null) {
             split(before.getKey(), before.getValue(), from);
         }
-        Map.Entry<Long, Patch> last = patches.lowerEntry(to);
+        Map.Entry<Long, NewRangeContent> last = patches.lowerEntry(to);
         if (last != null && last.getKey() >= from) {
             split(last.getKey(), last.getValue(), to);
         }
         patches.subMap(from, to).clear();
     }
 
-    private void split(long start, Patch patch, long at) {
+    private void split(long start, NewRangeContent patch, long at) {
         long end = start + patch.length;
         if (at < end) {
             patches.put(start, patch.part(0, at - start));
@@ -154,7 +155,7 @@ final class StripeUpdate {
     private List<Extent> patched(long from, long to) {
         List<Extent> found = new ArrayList<>();
         Long first = patches.floorKey(from);
-        NavigableMap<Long, Patch> some = patches.subMap(first == null ? from : first, true, to, false);
+        NavigableMap<Long, NewRangeContent> some = patches.subMap(first == null ? from : first, true, to, false);
         some.forEach((start, patch) -> {
             long begin = Math.max(start, from);
             long end = Math.min(start + patch.length, to);
@@ -200,7 +201,7 @@ final class StripeUpdate {
             return 0;
         }
         long padding = (update.stripes().size() - 3) * layout.width();
-        for (Patch patch : update.patches.values()) {
+        for (NewRangeContent patch : update.patches.values()) {
             padding -= patch.length;
         }
         return Math.max(0, padding + padding * layout.shards() / layout.code().dataChunks());
@@ -212,7 +213,7 @@ final class StripeUpdate {
         for (long stripe : stripes()) {
             if (hasRemains(stripe)) {
                 long start = stripe * layout.width();
-                PartialStripe one = new PartialStripe(
+                StripeReadModifyWrite one = new StripeReadModifyWrite(
                         layout,
                         stripe,
                         patched(start, start + layout.width()),
@@ -269,7 +270,7 @@ final class StripeUpdate {
         long start = first * layout.width();
         long end = (last + 1) * layout.width();
         for (Extent range : patched(start, end)) {
-            Map.Entry<Long, Patch> patch = patches.floorEntry(range.offset());
+            Map.Entry<Long, NewRangeContent> patch = patches.floorEntry(range.offset());
             if (patch != null && patch.getValue().data() != null) {
                 ByteBuffer data = PooledBuffer.view(patch.getValue().data());
                 int skipped = (int) (range.offset() - patch.getKey());
@@ -288,7 +289,7 @@ final class StripeUpdate {
 
     /** Returns the new content of a range that {@link #patched} has returned, or null if it becomes zeros. */
     private @Nullable Bytes newData(Extent range) {
-        Map.Entry<Long, Patch> patch = Objects.requireNonNull(patches.floorEntry(range.offset()));
+        Map.Entry<Long, NewRangeContent> patch = Objects.requireNonNull(patches.floorEntry(range.offset()));
         return patch.getValue()
                 .part(range.offset() - patch.getKey(), range.length())
                 .data();
@@ -316,7 +317,8 @@ final class StripeUpdate {
         layout.encode(block, block[0].length);
         Bytes[] coding = new Bytes[block.length];
         Arrays.setAll(
-                coding, i -> length <= step || layout.isData(i) ? Bytes.wrap(block[i]) : ShardBuffers.allocate(length));
+                coding,
+                i -> length <= step || layout.isData(i) ? Bytes.wrap(block[i]) : ShardBufferAllocator.allocate(length));
         if (length > step) {
             copyCoding(block, coding, 0, step);
         }
@@ -361,14 +363,14 @@ final class StripeUpdate {
 
     /** Returns whether a single write of data (not of zeros) covers the whole byte range. */
     private boolean isData(long offset, long length) {
-        Map.Entry<Long, Patch> patch = patches.floorEntry(offset);
+        Map.Entry<Long, NewRangeContent> patch = patches.floorEntry(offset);
         return patch != null
                 && patch.getValue().data() != null
                 && offset + length <= patch.getKey() + patch.getValue().length;
     }
 
     /** Encodes the changes of a stripe in which old data remains. */
-    private void encodePartial(PartialStripe stripe, Map<Extent, Bytes> old, ShardChanges[] shards) {
+    private void encodePartial(StripeReadModifyWrite stripe, Map<Extent, Bytes> old, ShardChanges[] shards) {
         writeData(stripe.number(), stripe.number(), shards);
         for (Extent range : stripe.patched()) {
             Bytes data = newData(range);

@@ -7,7 +7,7 @@ import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.msgr.Connection;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.optracker.OpTimeline;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EntityAddr;
@@ -80,7 +80,7 @@ public final class ClientOp {
     boolean allowed;
 
     private int heldBytes;
-    private RequestCost cost = RequestCost.FREE;
+    private RequestCostAccount cost = RequestCostAccount.FREE;
     private final EntityAddr socket;
 
     /**
@@ -162,7 +162,7 @@ public final class ClientOp {
      * Releases the memory charged for the previous attempt to execute this request, and returns a new cost account for
      * the next attempt.
      */
-    RequestCost newCost() {
+    RequestCostAccount newCost() {
         releaseCost();
         cost = connection.newRequestCost();
         return cost;

@@ -1,7 +1,7 @@
 package io.spirula.osd.client;
 
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.event.EventObjectNames;
+import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.SnapContext;
@@ -9,21 +9,21 @@ import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PgBackend;
-import io.spirula.osd.cls.ClassException;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.hook.PoolHookSettings;
+import io.spirula.osd.op.ClientRequestOrigin;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.ObjectSnapOps;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.op.OpExecution.OpResult;
 import io.spirula.osd.op.OpInfo;
-import io.spirula.osd.op.OpOrigin;
 import io.spirula.osd.op.OpResourceBudget;
 import io.spirula.osd.op.PgObjectLister;
-import io.spirula.osd.pgcore.FreeSpaceLedger.WriteAdmission;
+import io.spirula.osd.pgcore.FreeSpaceLedger.SpaceAvailability;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class ClientOpExecutor {
     private static final int LISTING_BYTES = 4 << 20;
 
     private final PgContext pg;
-    private final ClientOpServices osd;
+    private final OsdServicesForClientOps osd;
     private final PgClientOpQueue.PgComponents parts;
     private final ClientOpValidator checks;
     private final WriteSpaceCheck space;
@@ -57,7 +57,8 @@ final class ClientOpExecutor {
     /** The continuations of the requests that wait for the renewal of the primary's read lease. */
     private final ArrayDeque<Runnable> waitingForLease = new ArrayDeque<>();
 
-    ClientOpExecutor(PgContext pg, ClientOpServices osd, PgBackoffs backoffs, PgClientOpQueue.PgComponents parts) {
+    ClientOpExecutor(
+            PgContext pg, OsdServicesForClientOps osd, PgBackoffs backoffs, PgClientOpQueue.PgComponents parts) {
         this.pg = pg;
         this.osd = osd;
         this.parts = parts;
@@ -93,8 +94,8 @@ final class ClientOpExecutor {
         OpInfo traits;
         try {
             traits = OpInfo.of(pg.environment(), m.ops(), m.hasFlag(OsdOp.FLAG_RWORDERED));
-        } catch (MalformedInput | ClassException e) {
-            refuse(op, e instanceof ClassException missing ? missing.errno() : Errno.EINVAL);
+        } catch (MalformedInput | ClassMethodException e) {
+            refuse(op, e instanceof ClassMethodException missing ? missing.errno() : Errno.EINVAL);
             return;
         }
         int errno = checks.refusal(op, traits);
@@ -283,7 +284,7 @@ final class ClientOpExecutor {
      * Such requests are not passed to plugins, and are not recorded in the feed themselves.
      */
     static boolean isOnEvents(ClientOp op) {
-        return op.message().object().namespace().equals(EventObjectNames.NAMESPACE);
+        return op.message().object().namespace().equals(WriteEventObjectNames.NAMESPACE);
     }
 
     /**
@@ -310,7 +311,7 @@ final class ClientOpExecutor {
             return;
         }
         OsdOp m = op.message();
-        OpOrigin source = new OpOrigin(op.reqid(), op.address(), m.mtime());
+        ClientRequestOrigin source = new ClientRequestOrigin(op.reqid(), op.address(), m.mtime());
         OpResourceBudget budget = new OpResourceBudget(
                 osd.limits(),
                 op.newCost(),
@@ -386,7 +387,7 @@ final class ClientOpExecutor {
         PgBackend backend = parts.writes().backend();
         boolean writes = !op.dropped && op.traits().writes() && execution.isModified();
         if (!writes || !backend.preparesWrites()) {
-            executed(op, execution, PgBackend.PreparedWrite.NONE);
+            executed(op, execution, PgBackend.OldDataForOverwrite.NONE);
             return;
         }
         ObjectContext context = execution.context();
@@ -403,7 +404,7 @@ final class ClientOpExecutor {
      *
      * @param prepared the result of the backend's preparation of the write
      */
-    private void executed(ClientOp op, OpExecution execution, PgBackend.PreparedWrite prepared) {
+    private void executed(ClientOp op, OpExecution execution, PgBackend.OldDataForOverwrite prepared) {
         ObjectContext context = execution.context();
         if (op.dropped) {
             context.release();
@@ -474,21 +475,21 @@ final class ClientOpExecutor {
      * Returns whether there is space to submit a write now. Otherwise the write is refused, dropped, or waits and
      * blocks later requests on its object.
      */
-    private boolean hasSpace(ClientOp op, OpExecution execution, PgBackend.PreparedWrite prepared) {
+    private boolean hasSpace(ClientOp op, OpExecution execution, PgBackend.OldDataForOverwrite prepared) {
         ObjectContext context = execution.context();
         Object wait = new Object();
-        WriteAdmission verdict = space.check(op, execution, () -> {
+        SpaceAvailability verdict = space.check(op, execution, () -> {
             executed(op, execution, prepared);
             context.open(wait);
         });
-        if (verdict == WriteAdmission.LATER) {
+        if (verdict == SpaceAvailability.LATER) {
             op.reached(ClientOp.Stage.DELAYED, "waiting for space");
             context.close(wait);
-        } else if (verdict == WriteAdmission.NONE) {
+        } else if (verdict == SpaceAvailability.NONE) {
             rejectForLackOfSpace(op);
             context.release();
         }
-        return verdict == WriteAdmission.NOW;
+        return verdict == SpaceAvailability.NOW;
     }
 
     private void rejectForLackOfSpace(ClientOp op) {
@@ -507,7 +508,7 @@ final class ClientOpExecutor {
         list(op, op.newCost());
     }
 
-    private void list(ClientOp op, RequestCost cost) {
+    private void list(ClientOp op, RequestCostAccount cost) {
         if (!cost.mayProceed(() -> list(op, cost))) {
             return;
         }

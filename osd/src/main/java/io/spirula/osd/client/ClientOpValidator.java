@@ -4,9 +4,9 @@ import io.spirula.common.auth.caps.OsdCaps;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.event.EventObjectNames;
+import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.message.op.CopyFromSource;
+import io.spirula.common.message.op.CopyFromSourceObject;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
@@ -22,7 +22,7 @@ import java.util.List;
  * Validates a client request independently of the object's state (caps, blocklist, size limits, full flags), and
  * decides whether it is executed, refused or dropped. Source of the order: PrimaryLogPG::do_op.
  */
-record ClientOpValidator(PgContext pg, ClientOpServices osd) {
+record ClientOpValidator(PgContext pg, OsdServicesForClientOps osd) {
     private static final OsdCaps.RequiredPermissions READ = new OsdCaps.RequiredPermissions(true, false, List.of());
     private static final int OPERATIONS_MAX = 4096;
     private static final int SNAPSHOTS_MAX = 16_384;
@@ -83,7 +83,7 @@ record ClientOpValidator(PgContext pg, ClientOpServices osd) {
             return Errno.EINVAL;
         }
         if (traits.writes()
-                && id.namespace().equals(EventObjectNames.NAMESPACE)
+                && id.namespace().equals(WriteEventObjectNames.NAMESPACE)
                 && !m.ops().stream().allMatch(one -> one.op() == OsdOpCode.DELETE)) {
             return Errno.EPERM; // clients only read events and remove them
         }
@@ -128,7 +128,7 @@ record ClientOpValidator(PgContext pg, ClientOpServices osd) {
 
     private boolean allowsSource(OsdCaps caps, ObjectOp copy) {
         try {
-            CopyFromSource source = CopyFromSource.decode(new Decoder(copy.input()));
+            CopyFromSourceObject source = CopyFromSourceObject.decode(new Decoder(copy.input()));
             return allows(caps, source.locator().pool(), source.locator().namespace(), source.effectiveKey(), READ);
         } catch (MalformedInput e) {
             return false;

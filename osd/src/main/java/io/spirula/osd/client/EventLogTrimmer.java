@@ -3,7 +3,7 @@ package io.spirula.osd.client;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.event.EventObjectNames;
+import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
@@ -104,7 +104,7 @@ final class EventLogTrimmer {
      * counting further. Returns empty if there is nothing to do.
      */
     private Optional<TrimStep> nextStep(ObjectId newest) {
-        List<ObjectId> objects = pg.store().list(pg.collection(), EventObjectNames.begin(newest), newest, 2);
+        List<ObjectId> objects = pg.store().list(pg.collection(), WriteEventObjectNames.begin(newest), newest, 2);
         long kept = pg.hooks().events();
         if (kept == 0 || objects.size() < 2 || mostEventsSince(objects.get(1)) < kept) {
             return Optional.empty();
@@ -126,7 +126,7 @@ final class EventLogTrimmer {
      * true number may be lower.
      */
     private long mostEventsSince(ObjectId object) {
-        return (pg.lastUpdate().version() - EventObjectNames.first(object).version()) / VERSIONS_PER_WRITE;
+        return (pg.lastUpdate().version() - WriteEventObjectNames.first(object).version()) / VERSIONS_PER_WRITE;
     }
 
     private EventCount countOn(EventCount from, ObjectId newest) {

@@ -96,7 +96,7 @@ final class InFlightClientWrites {
     void submit(
             ClientOp op,
             OpExecution execution,
-            PgBackend.PreparedWrite prepared,
+            PgBackend.OldDataForOverwrite prepared,
             int result,
             List<OpResult> outcomes,
             Runnable stored) {
@@ -124,7 +124,7 @@ final class InFlightClientWrites {
         if (event != null && hasEvent(op, execution)) {
             EVersion next =
                     new EVersion(entry.version().epoch(), entry.version().version() + 1);
-            ObjectEventLog.AppendedEvent appended = events.append(event, next);
+            ObjectEventLog.EventAppendAndLock appended = events.append(event, next);
             sealed.add(appended.change());
             durable = () -> {
                 stored.run();
@@ -174,7 +174,13 @@ final class InFlightClientWrites {
         PgLogEntry entry =
                 PgLogEntry.of(PgLogEntry.Op.ERROR, context.id(), pg.nextVersion(), EVersion.ZERO, op.reqid(), mtime, 0);
         LogEntryWithChanges nothing = new LogEntryWithChanges(entry.withResults(result, List.of()), List.of());
-        log(op, context, List.of(nothing), PgBackend.PreparedWrite.NONE, () -> {}, () -> progress.answer(op, reply));
+        log(
+                op,
+                context,
+                List.of(nothing),
+                PgBackend.OldDataForOverwrite.NONE,
+                () -> {},
+                () -> progress.answer(op, reply));
     }
 
     /**
@@ -185,7 +191,7 @@ final class InFlightClientWrites {
             ClientOp op,
             ObjectContext context,
             List<LogEntryWithChanges> steps,
-            PgBackend.PreparedWrite prepared,
+            PgBackend.OldDataForOverwrite prepared,
             Runnable durable,
             Runnable answered) {
         op.reached(ClientOp.Stage.SUB_OP_SENT, parts.writes().waitingForSubops());

@@ -2,18 +2,18 @@ package io.spirula.osd.client;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.event.EventObjectNames;
 import io.spirula.common.event.ObjectEvent;
+import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.op.ClientRequestOrigin;
 import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.op.OpOrigin;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -86,8 +86,9 @@ final class ObjectEventLog {
         if (pool == null) {
             throw new IllegalStateException("pool " + poolId + " does not exist");
         }
-        Bytes key =
-                locator == null ? EventObjectNames.locator(pool, pg.id().pg().seed()) : locator;
+        Bytes key = locator == null
+                ? WriteEventObjectNames.locator(pool, pg.id().pg().seed())
+                : locator;
         ObjectId object = createUnused(pool, key);
         locator = key;
         newest = object;
@@ -102,7 +103,7 @@ final class ObjectEventLog {
      */
     private ObjectId createUnused(PgPool pool, Bytes key) {
         while (true) {
-            ObjectId object = EventObjectNames.object(pool, pg.id().pg().pool(), key, pg.nextVersion(), ++started);
+            ObjectId object = WriteEventObjectNames.object(pool, pg.id().pg().pool(), key, pg.nextVersion(), ++started);
             if (pg.contexts().create(object)) {
                 return object;
             }
@@ -110,20 +111,20 @@ final class ObjectEventLog {
     }
 
     /** The change that appends an event to the event log, and the object lock to release after its commit. */
-    record AppendedEvent(LogEntryWithChanges change, ObjectContext lock) {}
+    record EventAppendAndLock(LogEntryWithChanges change, ObjectContext lock) {}
 
     /** Returns the change that stores an event. Its log entry gets the version {@code at}. */
-    AppendedEvent append(ObjectEvent event, EVersion at) {
+    EventAppendAndLock append(ObjectEvent event, EVersion at) {
         ObjectContext context = pg.contexts().load(next());
         context.acquire(false, true, () -> {});
         events = context.exists() ? events + 1 : 1; // a client may have removed the object
-        OpOrigin source = new OpOrigin(ReqId.NONE, EntityAddr.NONE, event.time());
+        ClientRequestOrigin source = new ClientRequestOrigin(ReqId.NONE, EntityAddr.NONE, event.time());
         OpExecution write = new OpExecution(pg.environment(), context, source, List.of());
-        write.setOmap(EventObjectNames.key(event.version()), ObjectEvent.CODEC.toBytes(event));
+        write.setOmap(WriteEventObjectNames.key(event.version()), ObjectEvent.CODEC.toBytes(event));
         write.setAttribute(EventLogTrimmer.COUNT, new Encoder(4).u32(events).toBytes());
         LogEntryWithChanges change =
                 write.seal(at, pg.lastUserVersion(), SnapContext.EMPTY).getLast();
         pg.statistics().count(context.id(), write.stats());
-        return new AppendedEvent(change, context);
+        return new EventAppendAndLock(change, context);
     }
 }

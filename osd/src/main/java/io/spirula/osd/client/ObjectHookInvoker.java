@@ -5,9 +5,9 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.event.ObjectEvent;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.hook.ClientWrite;
 import io.spirula.osd.hook.ObjectHook;
 import io.spirula.osd.hook.PoolHookSettings;
+import io.spirula.osd.hook.ProposedWrite;
 import io.spirula.osd.pgcore.PgContext;
 import java.util.HashSet;
 import java.util.Set;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Invokes a pool's {@link ObjectHook}s before and after client writes. A hook that throws or times out fails only the
  * write concerned.
  */
-record ObjectHookInvoker(PgContext pg, ClientOpServices osd) {
+record ObjectHookInvoker(PgContext pg, OsdServicesForClientOps osd) {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectHookInvoker.class);
 
     /**
@@ -35,7 +35,7 @@ record ObjectHookInvoker(PgContext pg, ClientOpServices osd) {
         op.message().ops().forEach(one -> PooledBuffer.keep(one.input())); // a hook may keep the write
         ObjectId object = op.message().object();
         String poolName = osd.map().poolName(pg.id().pg().pool());
-        ClientWrite write = new ClientWrite(
+        ProposedWrite write = new ProposedWrite(
                 poolName == null ? "" : poolName, // the pool has just been deleted
                 object.namespace(),
                 object.key(),
@@ -68,13 +68,13 @@ record ObjectHookInvoker(PgContext pg, ClientOpServices osd) {
      * timeout. Accessed only on the reactor thread.
      */
     private final class PendingWriteApproval {
-        private final ClientWrite write;
+        private final ProposedWrite write;
         private final IntConsumer decided;
         private final Set<ObjectHook> awaited = new HashSet<>();
         private Reactor.@Nullable Timer deadline;
         private boolean made;
 
-        PendingWriteApproval(ClientWrite write, IntConsumer decided) {
+        PendingWriteApproval(ProposedWrite write, IntConsumer decided) {
             this.write = write;
             this.decided = decided;
         }
@@ -93,8 +93,8 @@ record ObjectHookInvoker(PgContext pg, ClientOpServices osd) {
         }
 
         /** Returns the callback through which a plugin allows or refuses the write. Any thread may call it. */
-        private ObjectHook.Answer answerOf(ObjectHook hook) {
-            return new ObjectHook.Answer() {
+        private ObjectHook.VerdictCallback answerOf(ObjectHook hook) {
+            return new ObjectHook.VerdictCallback() {
                 @Override
                 public void allow() {
                     answer(0);

@@ -53,10 +53,10 @@ public final class PgBackoffs {
     }
 
     private final PgContext pg;
-    private final ClientOpServices osd;
+    private final OsdServicesForClientOps osd;
     private final Map<Connection, List<Backoff>> byClient = new LinkedHashMap<>(0);
 
-    PgBackoffs(PgContext pg, ClientOpServices osd) {
+    PgBackoffs(PgContext pg, OsdServicesForClientOps osd) {
         this.pg = pg;
         this.osd = osd;
     }

@@ -31,13 +31,13 @@ public final class PgClientOpQueue {
             PgWriteReplicator writes, PgWatches watches, RecoveryDriver recovery, ScrubDriver scrubs) {}
 
     private final PgContext pg;
-    private final ClientOpServices osd;
+    private final OsdServicesForClientOps osd;
     private final PgComponents parts;
     private final PgBackoffs backoffs;
     private final ClientOpExecutor progress;
     private final ArrayDeque<ClientOp> waitingForActive = new ArrayDeque<>();
 
-    public PgClientOpQueue(PgContext pg, ClientOpServices osd, PgComponents parts) {
+    public PgClientOpQueue(PgContext pg, OsdServicesForClientOps osd, PgComponents parts) {
         this.pg = pg;
         this.osd = osd;
         this.parts = parts;
@@ -57,7 +57,7 @@ public final class PgClientOpQueue {
     }
 
     /** Fails a request with EAGAIN, so that the client resends it to the primary. */
-    public static void bounce(ClientOpServices osd, ClientOp op) {
+    public static void bounce(OsdServicesForClientOps osd, ClientOp op) {
         op.done();
         if (!op.connection().isClosed()) {
             op.connection()
@@ -69,7 +69,7 @@ public final class PgClientOpQueue {
      * Refuses a request for which a queue has no room. A client is disconnected, so that it sends all its requests
      * again in order. Another OSD's read fails instead, because its session also carries replicated writes.
      */
-    public static void refuse(ClientOpServices osd, ClientOp op) {
+    public static void refuse(OsdServicesForClientOps osd, ClientOp op) {
         if (op.connection().peerType() == EntityType.OSD) {
             bounce(osd, op);
         } else {

@@ -11,7 +11,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.pgcore.FreeSpaceLedger;
 import io.spirula.osd.pgcore.FreeSpaceLedger.FillLimit;
-import io.spirula.osd.pgcore.FreeSpaceLedger.WriteAdmission;
+import io.spirula.osd.pgcore.FreeSpaceLedger.SpaceAvailability;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pgcore.SpaceRequirement;
 import java.time.Duration;
@@ -56,14 +56,14 @@ final class WriteSpaceCheck {
     }
 
     private final PgContext pg;
-    private final ClientOpServices osd;
+    private final OsdServicesForClientOps osd;
     private final FreeSpaceLedger ledger;
     private final Set<ClientWriteStream> dropped = new LinkedHashSet<>();
     private SpaceRequirement inFlight = SpaceRequirement.NONE;
     private long usedBytes;
     private long firstUseNanos;
 
-    WriteSpaceCheck(PgContext pg, ClientOpServices osd) {
+    WriteSpaceCheck(PgContext pg, OsdServicesForClientOps osd) {
         this.pg = pg;
         this.osd = osd;
         ledger = osd.space();
@@ -90,35 +90,35 @@ final class WriteSpaceCheck {
     }
 
     /**
-     * Decides whether there is space to submit a write. After {@link WriteAdmission#NOW}, the caller must submit it and
-     * call {@link #begin}.
+     * Decides whether there is space to submit a write. After {@link SpaceAvailability#NOW}, the caller must submit it
+     * and call {@link #begin}.
      *
-     * @param again runs after {@link WriteAdmission#LATER}, when the write should be checked again
+     * @param again runs after {@link SpaceAvailability#LATER}, when the write should be checked again
      */
-    WriteAdmission check(ClientOp op, OpExecution execution, Runnable again) {
+    SpaceAvailability check(ClientOp op, OpExecution execution, Runnable again) {
         SpaceRequirement need = WriteSpaceEstimator.of(pg.pool(), execution);
         boolean isPoolFull = poolHas(PoolFlag.FULL);
         boolean isForced = op.message().hasFlag(OsdOp.FLAG_FULL_FORCE);
         boolean isOfMds = isForced && isMds(op);
         boolean isStopped = isStoppedByPool(op);
         FillLimit limit = isOfMds ? FillLimit.RESERVE : FillLimit.FAILSAFE;
-        WriteAdmission verdict =
-                isStopped ? WriteAdmission.NONE : ledger.admit(pg.members().others(), need, limit);
-        if (verdict == WriteAdmission.NOW && !isPoolFull) {
+        SpaceAvailability verdict =
+                isStopped ? SpaceAvailability.NONE : ledger.admit(pg.members().others(), need, limit);
+        if (verdict == SpaceAvailability.NOW && !isPoolFull) {
             usedBytes = 0;
         }
         boolean isTried = op.message().hasFlag(OsdOp.FLAG_FULL_TRY);
         boolean mayDelete =
                 isOfMds || !addsToStatistics(execution) && (isTried || isForced || storesNothing(execution));
-        if (verdict == WriteAdmission.NONE && mayDelete) {
+        if (verdict == SpaceAvailability.NONE && mayDelete) {
             if (!isMeasured(op, execution, again)) {
-                return WriteAdmission.LATER;
+                return SpaceAvailability.LATER;
             }
             verdict = checkDeletion(execution, need, op.growth == null ? need.bytes() : op.growth.bytes, isOfMds);
         }
-        if (verdict == WriteAdmission.LATER) {
+        if (verdict == SpaceAvailability.LATER) {
             ledger.await(need, again);
-        } else if (verdict == WriteAdmission.NONE && !isTried && !isStopped) {
+        } else if (verdict == SpaceAvailability.NONE && !isTried && !isStopped) {
             drop(op, need, limit);
         }
         return verdict;
@@ -183,24 +183,25 @@ final class WriteSpaceCheck {
      * Decides whether a full PG accepts a write that may be part of a deletion. Each PG has a small allowance of bytes
      * that such writes may add; an accepted write's net {@code growth} is deducted from it.
      */
-    private WriteAdmission checkDeletion(OpExecution execution, SpaceRequirement need, long growth, boolean isOfMds) {
+    private SpaceAvailability checkDeletion(
+            OpExecution execution, SpaceRequirement need, long growth, boolean isOfMds) {
         long now = osd.clock().nanoTime();
         if (usedBytes == 0 || now - firstUseNanos > RENEWAL_NANOS) {
             usedBytes = 0;
             firstUseNanos = now;
         }
         if (!isOfMds && growth > 0 && usedBytes + growth > ALLOWANCE_BYTES) {
-            return WriteAdmission.NONE;
+            return SpaceAvailability.NONE;
         }
         FillLimit limit = growth > 0 && !isOfMds ? FillLimit.HALF_OF_THE_REST : FillLimit.RESERVE;
-        WriteAdmission verdict = storesNothing(execution) && growth <= 0
-                ? WriteAdmission.NOW
+        SpaceAvailability verdict = storesNothing(execution) && growth <= 0
+                ? SpaceAvailability.NOW
                 : ledger.admit(pg.members().others(), need, limit);
-        boolean overdraws = verdict == WriteAdmission.NONE;
+        boolean overdraws = verdict == SpaceAvailability.NONE;
         if (overdraws) {
             verdict = ledger.admitToReserve(need.bytes(), growth);
         }
-        if (verdict == WriteAdmission.NOW) {
+        if (verdict == SpaceAvailability.NOW) {
             usedBytes = isOfMds ? usedBytes : Math.max(0, usedBytes + growth);
             ledger.overdraw(overdraws || growth < 0 ? growth : 0);
         }
@@ -225,7 +226,7 @@ final class WriteSpaceCheck {
             if (sender.connection.isClosed() || poolHas(PoolFlag.FULL) && !sender.forces) {
                 dropped.remove(sender);
                 osd.shareMap(sender.connection);
-            } else if (ledger.admit(pg.members().others(), need, limit) != WriteAdmission.NONE) {
+            } else if (ledger.admit(pg.members().others(), need, limit) != SpaceAvailability.NONE) {
                 dropped.remove(sender);
                 osd.disconnect(sender.connection);
             } else {

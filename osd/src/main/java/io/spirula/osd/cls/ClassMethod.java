@@ -28,10 +28,10 @@ public record ClassMethod(String name, Set<Flag> flags, Body body) {
          *
          * <p>Any exception other than the two below fails the call with EIO.
          *
-         * @throws ClassException to fail the call with an errno
+         * @throws ClassMethodException to fail the call with an errno
          * @throws io.spirula.common.encoding.MalformedInput if the input cannot be decoded; the client gets EINVAL
          */
-        Result call(ClassContext object, Bytes input);
+        Result call(ClassMethodContext object, Bytes input);
     }
 
     /**

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * The resources that one run of a class method may use. The OSD serves no other client meanwhile, so a method that
- * exceeds its budget ends at its next use of the {@link ClassContext}, and its call fails.
+ * exceeds its budget ends at its next use of the {@link ClassMethodContext}, and its call fails.
  *
  * @param reads the maximum number of reads of the object
  * @param writes the maximum number of changes of the object

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Selects the objects that a listing of a placement group contains. Ceph: PGLSFilter. */
 public interface ListingFilter {
-    boolean selects(Bytes name, Attributes attributes);
+    boolean selects(Bytes name, XattrReader attributes);
 
     /**
      * Gives a listing filter access to an object's xattrs by their stored names, in which user xattrs have a leading
      * underscore.
      */
-    interface Attributes {
+    interface XattrReader {
         @Nullable
         Bytes get(Bytes stored);
     }

@@ -119,7 +119,7 @@ public final class ObjectClassRegistry {
     /**
      * Returns the factory of the PGLS filter with a name such as {@code cephfs.inode_tag}.
      *
-     * @throws ClassException with EINVAL if there is no such filter, or with EPERM if its class may not be loaded
+     * @throws ClassMethodException with EINVAL if there is no such filter, or with EPERM if its class may not be loaded
      */
     public ListingFilter.Factory filter(String name) {
         int dot = name.indexOf('.');
@@ -127,7 +127,7 @@ public final class ObjectClassRegistry {
         MethodsAndFilters members = loaded(className);
         ListingFilter.Factory filter = members == null ? null : members.filters.get(name.substring(dot + 1));
         if (filter == null) {
-            throw new ClassException(className.isEmpty() || isKnown(className) ? Errno.EINVAL : Errno.EPERM);
+            throw new ClassMethodException(className.isEmpty() || isKnown(className) ? Errno.EINVAL : Errno.EPERM);
         }
         return filter;
     }

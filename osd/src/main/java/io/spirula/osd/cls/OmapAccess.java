@@ -33,85 +33,85 @@ public final class OmapAccess {
     }
 
     /** Returns an omap value without decoding it, or null if the key does not exist. */
-    public static @Nullable Bytes raw(ClassContext object, Bytes key) {
+    public static @Nullable Bytes raw(ClassMethodContext object, Bytes key) {
         return object.omapValues(List.of(key)).get(key);
     }
 
     /**
      * Returns an omap value without decoding it.
      *
-     * @throws ClassException with ENOENT if the key does not exist
+     * @throws ClassMethodException with ENOENT if the key does not exist
      */
-    public static Bytes getRaw(ClassContext object, Bytes key) {
-        return ClassMethods.found(raw(object, key), Errno.ENOENT);
+    public static Bytes getRaw(ClassMethodContext object, Bytes key) {
+        return ClassMethodHelpers.found(raw(object, key), Errno.ENOENT);
     }
 
     /**
      * Returns a decoded omap value, or null if the key does not exist.
      *
-     * @throws ClassException with EIO if the value is malformed
+     * @throws ClassMethodException with EIO if the value is malformed
      */
-    public static <T> @Nullable T find(ClassContext object, Bytes key, Codec<T> codec) {
+    public static <T> @Nullable T find(ClassMethodContext object, Bytes key, Codec<T> codec) {
         Bytes value = raw(object, key);
-        return value == null ? null : ClassContext.stored(codec, value);
+        return value == null ? null : ClassMethodContext.stored(codec, value);
     }
 
-    public static <T> @Nullable T find(ClassContext object, String key, Codec<T> codec) {
+    public static <T> @Nullable T find(ClassMethodContext object, String key, Codec<T> codec) {
         return find(object, Bytes.of(key), codec);
     }
 
     /**
      * Returns a decoded omap value.
      *
-     * @throws ClassException with ENOENT if the key does not exist
+     * @throws ClassMethodException with ENOENT if the key does not exist
      */
-    public static <T> T get(ClassContext object, Bytes key, Codec<T> codec) {
-        return ClassContext.stored(codec, getRaw(object, key));
+    public static <T> T get(ClassMethodContext object, Bytes key, Codec<T> codec) {
+        return ClassMethodContext.stored(codec, getRaw(object, key));
     }
 
-    public static <T> T get(ClassContext object, String key, Codec<T> codec) {
+    public static <T> T get(ClassMethodContext object, String key, Codec<T> codec) {
         return get(object, Bytes.of(key), codec);
     }
 
-    public static <T> T getOr(ClassContext object, String key, Codec<T> codec, T otherwise) {
+    public static <T> T getOr(ClassMethodContext object, String key, Codec<T> codec, T otherwise) {
         return Objects.requireNonNullElse(find(object, key, codec), otherwise);
     }
 
     /** Sets an omap key to a value that is already encoded. */
-    public static void putRaw(ClassContext object, Bytes key, Bytes value) {
+    public static void putRaw(ClassMethodContext object, Bytes key, Bytes value) {
         object.setOmap(new TreeMap<>(Map.of(key, value)));
     }
 
-    public static <T> void put(ClassContext object, Bytes key, Codec<T> codec, T value) {
+    public static <T> void put(ClassMethodContext object, Bytes key, Codec<T> codec, T value) {
         putRaw(object, key, codec.toBytes(value));
     }
 
-    public static <T> void put(ClassContext object, String key, Codec<T> codec, T value) {
+    public static <T> void put(ClassMethodContext object, String key, Codec<T> codec, T value) {
         put(object, Bytes.of(key), codec, value);
     }
 
     /**
      * Removes an omap key, if it exists.
      *
-     * @throws ClassException with ENOENT if the object does not exist
+     * @throws ClassMethodException with ENOENT if the object does not exist
      */
-    public static void remove(ClassContext object, Bytes key) {
+    public static void remove(ClassMethodContext object, Bytes key) {
         object.removeOmap(List.of(key));
     }
 
     /** Removes an omap key. Does nothing if the object or the key does not exist. */
-    public static void removeAny(ClassContext object, Bytes key) {
+    public static void removeAny(ClassMethodContext object, Bytes key) {
         if (object.exists()) {
             remove(object, key);
         }
     }
 
-    public static void removeAny(ClassContext object, String key) {
+    public static void removeAny(ClassMethodContext object, String key) {
         removeAny(object, Bytes.of(key));
     }
 
     /** Streams the omap entries whose keys start with {@code prefix} and are greater than {@code after}. */
-    public static Stream<Map.Entry<Bytes, Bytes>> pairs(ClassContext object, Bytes prefix, Bytes after) {
+    public static Stream<Map.Entry<Bytes, Bytes>> pairs(ClassMethodContext object, Bytes prefix, Bytes after) {
         return Stream.<@Nullable OmapPage>iterate(
                         object.omap(after, prefix, PAGE),
                         Objects::nonNull,
@@ -122,16 +122,16 @@ public final class OmapAccess {
     }
 
     /** Streams the omap entries whose keys start with {@code prefix}, except the key that equals it. */
-    public static Stream<Map.Entry<Bytes, Bytes>> pairs(ClassContext object, Bytes prefix) {
+    public static Stream<Map.Entry<Bytes, Bytes>> pairs(ClassMethodContext object, Bytes prefix) {
         return pairs(object, prefix, prefix);
     }
 
-    public static Stream<Map.Entry<Bytes, Bytes>> pairs(ClassContext object, String prefix) {
+    public static Stream<Map.Entry<Bytes, Bytes>> pairs(ClassMethodContext object, String prefix) {
         return pairs(object, Bytes.of(prefix));
     }
 
-    public static <T> Stream<T> values(ClassContext object, String prefix, Codec<T> codec) {
-        return pairs(object, prefix).map(pair -> ClassContext.stored(codec, pair.getValue()));
+    public static <T> Stream<T> values(ClassMethodContext object, String prefix, Codec<T> codec) {
+        return pairs(object, prefix).map(pair -> ClassMethodContext.stored(codec, pair.getValue()));
     }
 
     /** A client's request for one page of an omap listing: at most {@code max} entries after the name {@code after}. */
@@ -144,7 +144,7 @@ public final class OmapAccess {
          * Returns the requested page of the omap entries with a key prefix. The keys are stripped of the prefix; the
          * values are not decoded.
          */
-        public SortedMap<Bytes, Bytes> read(ClassContext object, String prefix) {
+        public SortedMap<Bytes, Bytes> read(ClassMethodContext object, String prefix) {
             SortedMap<Bytes, Bytes> found = new TreeMap<>();
             pairs(object, Bytes.of(prefix), key(prefix, after))
                     .limit(max < 0 ? Long.MAX_VALUE : max)
@@ -152,9 +152,9 @@ public final class OmapAccess {
             return found;
         }
 
-        public <T> SortedMap<Bytes, T> read(ClassContext object, String prefix, Codec<T> codec) {
+        public <T> SortedMap<Bytes, T> read(ClassMethodContext object, String prefix, Codec<T> codec) {
             SortedMap<Bytes, T> found = new TreeMap<>();
-            read(object, prefix).forEach((name, value) -> found.put(name, ClassContext.stored(codec, value)));
+            read(object, prefix).forEach((name, value) -> found.put(name, ClassMethodContext.stored(codec, value)));
             return found;
         }
     }

@@ -14,7 +14,7 @@ public record XattrListingFilter(Bytes attribute, Bytes value) implements Listin
     }
 
     @Override
-    public boolean selects(Bytes name, Attributes attributes) {
+    public boolean selects(Bytes name, XattrReader attributes) {
         Bytes found = attributes.get(attribute);
         return found != null && found.equals(value);
     }

@@ -1,6 +1,6 @@
 package io.spirula.osd.daemon;
 
-import io.spirula.common.config.ConfigReport;
+import io.spirula.common.config.MgrConfigReportEncoder;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
@@ -43,7 +43,7 @@ final class MgrStatsReporter {
     private final PgRegistry pgs;
     private final LatencyCounter commits;
     private final HeartbeatService heartbeats;
-    private final ConfigReport config;
+    private final MgrConfigReportEncoder config;
     private final RbdImageIoCounters images = new RbdImageIoCounters();
     private MgrMap manager = MgrMap.EMPTY;
     private @Nullable Connection connection;
@@ -60,7 +60,7 @@ final class MgrStatsReporter {
         this.pgs = pgs;
         this.commits = commits;
         this.heartbeats = heartbeats;
-        config = new ConfigReport(core.settings.config());
+        config = new MgrConfigReportEncoder(core.settings.config());
     }
 
     /** Connects to the active manager if it has changed. */
@@ -242,7 +242,7 @@ final class MgrStatsReporter {
     }
 
     private StoreStatfs osdStatfs(PoolUsage all) {
-        ObjectStore.Usage usage = core.store.usage();
+        ObjectStore.DiskSpaceUsage usage = core.store.usage();
         return new StoreStatfs(
                 usage.totalBytes(),
                 usage.availableBytes(),

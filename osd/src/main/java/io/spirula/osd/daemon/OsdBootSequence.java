@@ -1,13 +1,13 @@
 package io.spirula.osd.daemon;
 
-import io.spirula.common.admin.CephRelease;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.env.Futures;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.message.osd.OsdBoot;
 import io.spirula.common.message.osd.OsdMarkMeDead;
 import io.spirula.osd.OsdException;
-import io.spirula.osd.heartbeat.MarkdownLog;
+import io.spirula.osd.heartbeat.MarkedDownCounter;
 import io.spirula.osd.location.LocationHook;
 import io.spirula.osd.store.Transaction;
 import java.time.Duration;
@@ -59,9 +59,9 @@ final class OsdBootSequence {
     }
 
     private final OsdCore core;
-    private final MarkdownLog markdowns;
+    private final MarkedDownCounter markdowns;
     private final Listener owner;
-    private final CrushPlacement placement;
+    private final OsdCrushRegistration placement;
     private Phase phase = Phase.PREBOOT;
     private boolean placed;
     private int bootEpoch;
@@ -69,8 +69,8 @@ final class OsdBootSequence {
     OsdBootSequence(OsdCore core, LocationHook hook, Listener owner) {
         this.core = core;
         this.owner = owner;
-        placement = new CrushPlacement(core, hook);
-        markdowns = new MarkdownLog(() -> core.tuning.get().markdowns());
+        placement = new OsdCrushRegistration(core, hook);
+        markdowns = new MarkedDownCounter(() -> core.tuning.get().markdowns());
     }
 
     Phase phase() {
@@ -256,7 +256,7 @@ final class OsdBootSequence {
         m.put("hb_front_addr", core.network.heartbeatFront().addrs().toString());
         m.put("hb_back_addr", core.network.heartbeatBack().addrs().toString());
         m.put("osd_objectstore", core.settings.objectStore());
-        m.putAll(CephRelease.METADATA);
+        m.putAll(ReportedCephVersion.METADATA);
         m.put("default_device_class", core.settings.deviceClass());
         String rotational = core.settings.isRotating() ? "1" : "0";
         m.put("rotational", rotational);

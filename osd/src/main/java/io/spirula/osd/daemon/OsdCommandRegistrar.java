@@ -1,10 +1,10 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.command.AsyncCommandHandler;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -14,15 +14,15 @@ import java.util.function.Function;
  */
 record OsdCommandRegistrar(CommandTable commands) {
     /** Adds a command that changes nothing and replies with a JSON value. */
-    void show(String signature, String help, Function<CommandCall, Object> view) {
+    void show(String signature, String help, Function<CommandInvocation, Object> view) {
         commands.add(signature, help, "osd", "r", call -> Json.answer(call, view.apply(call)));
     }
 
     /** Adds a command without output. */
-    void act(String signature, String help, String permission, Consumer<CommandCall> action) {
+    void act(String signature, String help, String permission, Consumer<CommandInvocation> action) {
         commands.add(signature, help, "osd", permission, call -> {
             action.accept(call);
-            return Outcome.text("");
+            return CommandHandlerResult.text("");
         });
     }
     /** Adds a command that changes something and replies later. */

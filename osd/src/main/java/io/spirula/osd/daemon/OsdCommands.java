@@ -1,11 +1,11 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.admin.AdminCommands;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.osd.OsdSuperblock;
@@ -44,7 +44,7 @@ final class OsdCommands {
         new AdminCommands(host.config(), counters).register(table);
         inspection.register(own);
         new StoreCommands(core.store, host.pgs, host.clock()).register(own);
-        new OsdActivityCommands(host, host.pgs, scrubs, new StoreBench(host)).register(own);
+        new PgActivityCommands(host, host.pgs, scrubs, new StoreBench(host)).register(own);
         pgs = new PgCommands(table, host::map, host.pgs);
         register(host.history);
     }
@@ -72,7 +72,8 @@ final class OsdCommands {
                 "show heap usage info (available only if compiled with tcmalloc)",
                 "osd",
                 "rw",
-                c -> Outcome.refused(Errno.EOPNOTSUPP, "could not issue heap profiler command -- not using tcmalloc!"));
+                c -> CommandHandlerResult.refused(
+                        Errno.EOPNOTSUPP, "could not issue heap profiler command -- not using tcmalloc!"));
     }
 
     private void operations(String name, String help, Function<List<String>, Json> view) {
@@ -85,7 +86,7 @@ final class OsdCommands {
         return all;
     }
 
-    private Object status(CommandCall call) {
+    private Object status(CommandInvocation call) {
         OsdSuperblock b = core.meta.superblock();
         return Json.object()
                 .put("cluster_fsid", b.clusterFsid().toString())
@@ -104,18 +105,18 @@ final class OsdCommands {
     }
 
     /** Runs a {@code ceph tell} command, and passes its reply to {@code answer}, immediately or later. */
-    void answer(Command command, CommandCall.Caller caller, Consumer<CommandReply> answer) {
-        Consumer<Outcome> done = outcome ->
+    void answer(Command command, CommandInvocation.Caller caller, Consumer<CommandReply> answer) {
+        Consumer<CommandHandlerResult> done = outcome ->
                 answer.accept(new CommandReply(command.tid(), outcome.result(), outcome.text(), outcome.output()));
         try {
-            CommandCall call = CommandCall.parse(command.command(), command.input(), caller);
+            CommandInvocation call = CommandInvocation.parse(command.command(), command.input(), caller);
             if (pgs.knows(call) && table.find(call) != null) {
                 pgs.run(call, done);
             } else {
                 table.run(call, done);
             }
         } catch (CommandException r) {
-            done.accept(Outcome.refused(r.errno(), r.text()));
+            done.accept(CommandHandlerResult.refused(r.errno(), r.text()));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.spirula.osd.daemon;
 
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.ServiceAuthServer;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.osd.OsdMarkMeDown;
@@ -46,7 +46,7 @@ final class OsdCore {
     /** The memory in bytes for other daemons' messages that wait for a map. The largest write of a client fits. */
     final long waitingBytesMax;
 
-    final LiveSettings<OsdRuntimeSettings> tuning;
+    final ConfigDerivedValue<OsdRuntimeSettings> tuning;
     final Reactor reactor;
     final RandomGenerator random;
     final ObjectStore store;
@@ -54,8 +54,8 @@ final class OsdCore {
     final MonClient monitors;
     final ClusterLogClient clusterLog;
     final OsdMetaStore meta;
-    final OsdMapFeed maps;
-    final ClusterConnections peers;
+    final OsdMapReceiver maps;
+    final PeerOsdConnections peers;
 
     /** The callback that stops the OSD after a fatal error. */
     final Consumer<OsdException> failed;
@@ -66,19 +66,20 @@ final class OsdCore {
      * @param session receives the events of the monitor session
      * @throws OsdException if the store does not belong to this OSD
      */
-    OsdCore(OsdDaemon.Env env, MonClientListener session, OsdMapFeed.MapListener follower) {
+    OsdCore(OsdDaemon.OsdDependencies env, MonClientListener session, OsdMapReceiver.MapListener follower) {
         settings = env.settings();
         requestBytesMax = env.clientOptions().frameBytesMax() * 2 / 5;
         waitingBytesMax = env.clientOptions().frameBytesMax();
         whoami = settings.whoami();
-        tuning = LiveSettings.of(settings.config(), c -> OsdRuntimeSettings.of(c, settings.isRotating()));
+        tuning = ConfigDerivedValue.of(settings.config(), c -> OsdRuntimeSettings.of(c, settings.isRotating()));
         reactor = env.reactor();
         random = env.random();
         store = env.store();
         failed = env.failed();
 
         EntityName name = new EntityName(EntityType.OSD, Integer.toString(whoami));
-        ClientAuth auth = new ClientAuth(env.auth(), name, env.keyring(), SERVICES, random, reactor.clock());
+        CephxClientAuthenticator auth =
+                new CephxClientAuthenticator(env.auth(), name, env.keyring(), SERVICES, random, reactor.clock());
         ServiceAuthServer server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), random);
         EntityId id = new EntityId(EntityType.OSD, whoami);
         MessengerFactory m = env.messengers();
@@ -98,8 +99,8 @@ final class OsdCore {
         meta.restoreLostMaps();
         meta.loadIncrements();
         OsdMap none = OsdMap.empty(meta.superblock().clusterFsid());
-        maps = new OsdMapFeed(meta, store, none, () -> tuning.get().mapsKept(), follower);
-        peers = new ClusterConnections(reactor, network.cluster(), maps::current);
+        maps = new OsdMapReceiver(meta, store, none, () -> tuning.get().mapsKept(), follower);
+        peers = new PeerOsdConnections(reactor, network.cluster(), maps::current);
     }
 
     /** Returns the newest map. */

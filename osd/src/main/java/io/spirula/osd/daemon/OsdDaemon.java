@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One complete OSD. All its code runs in tasks of its reactor; it has no thread of its own. After construction, the OSD
- * has to be {@linkplain #start started}. If it cannot continue, it calls the handler in its {@link Env}.
+ * has to be {@linkplain #start started}. If it cannot continue, it calls the handler in its {@link OsdDependencies}.
  */
 public final class OsdDaemon {
     private static final Logger LOG = LoggerFactory.getLogger(OsdDaemon.class);
@@ -50,7 +50,7 @@ public final class OsdDaemon {
      * @param locationHook runs crush_location_hook
      * @param failed called once, with a message for the operator, if the OSD cannot continue
      */
-    public record Env(
+    public record OsdDependencies(
             OsdSettings settings,
             Reactor reactor,
             RandomGenerator random,
@@ -84,7 +84,7 @@ public final class OsdDaemon {
      *
      * @throws OsdException if the store does not belong to this OSD
      */
-    public OsdDaemon(Env env) {
+    public OsdDaemon(OsdDependencies env) {
         core = new OsdCore(env, new MonSessionListener(), new OsdMapListener());
         boot = new OsdBootSequence(core, env.locationHook(), new BootListener());
         disk = new DiskWatchdog(
@@ -221,7 +221,7 @@ public final class OsdDaemon {
         }
     }
 
-    private final class OsdMapListener implements OsdMapFeed.MapListener {
+    private final class OsdMapListener implements OsdMapReceiver.MapListener {
         @Override
         public void advance(OsdMap map, boolean newest) {
             host.pgs.advance(map);

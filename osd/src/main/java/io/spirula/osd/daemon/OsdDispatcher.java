@@ -1,7 +1,7 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.auth.AuthenticatedPeer;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.mgr.MgrMap;
@@ -40,7 +40,7 @@ record OsdDispatcher(
         OsdCommands commands,
         OsdBootSequence boot,
         OsdShutdown shutdown,
-        LostSessionHandler sessions) {
+        PeerSessionResetHandler sessions) {
     private static final Logger LOG = LoggerFactory.getLogger(OsdDispatcher.class);
 
     /** Sets the dispatchers of the OSD's messengers. */
@@ -152,10 +152,10 @@ record OsdDispatcher(
         }
     }
 
-    private static CommandCall.Caller caller(Connection connection) {
+    private static CommandInvocation.Caller caller(Connection connection) {
         AuthenticatedPeer peer = connection.authenticated();
-        return new CommandCall.Caller(
-                peer == null ? CommandCall.Caller.NOBODY.name() : peer.name(),
+        return new CommandInvocation.Caller(
+                peer == null ? CommandInvocation.Caller.NOBODY.name() : peer.name(),
                 connection.peerId(),
                 connection.peerAddrs());
     }

@@ -4,9 +4,9 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_SLOW_PING_RATIO;
 import static io.spirula.common.config.MonConf.MON_WARN_ON_SLOW_PING_TIME;
 import static io.spirula.common.config.OsdConf.OSD_HEARTBEAT_GRACE;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.env.Futures;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mon.MonGetOsdMap;
@@ -52,7 +52,7 @@ record OsdInspectionCommands(OsdCore core, OsdPgHost host, HeartbeatService hear
                         "flush pg stats",
                         "osd",
                         "r",
-                        c -> Outcome.output(host.reports.reportNow() + "\n"));
+                        c -> CommandHandlerResult.output(host.reports.reportNow() + "\n"));
         table.act("send_beacon", "send OSD beacon to mon immediately", "r", _ -> beacons.send());
         table.act("get_latest_osdmap", "force osd to update the latest map from the mon", "r", _ -> askForNewestMap());
         // An acknowledged write is durable: there is no journal to flush.
@@ -76,7 +76,7 @@ record OsdInspectionCommands(OsdCore core, OsdPgHost host, HeartbeatService hear
      * Runs {@code dump_osd_network}: lists the heartbeat round-trip times above a threshold, by default the one at
      * which the monitors warn of slow pings.
      */
-    private Object network(CommandCall call) {
+    private Object network(CommandInvocation call) {
         Duration grace = host.config().get(OSD_HEARTBEAT_GRACE);
         long threshold;
         if (call.has("value")) {
@@ -121,7 +121,7 @@ record OsdInspectionCommands(OsdCore core, OsdPgHost host, HeartbeatService hear
                 .putAll(HeartbeatPingDump.network(p.times));
     }
 
-    private Object blocklist(CommandCall call) {
+    private Object blocklist(CommandInvocation call) {
         OsdMap map = host.map();
         List<Object> entries = new ArrayList<>();
         map.blocklist().forEach((addr, until) -> entries.add(blocked(addr, until)));
@@ -133,7 +133,7 @@ record OsdInspectionCommands(OsdCore core, OsdPgHost host, HeartbeatService hear
         return Json.object().put("entity_addr_t", Json.address(addr)).put("expire_time", STAMP.format(until));
     }
 
-    private Object pools(CommandCall call) {
+    private Object pools(CommandInvocation call) {
         TreeSet<Long> pools = new TreeSet<>();
         host.pgs.byId().keySet().forEach(id -> pools.add(id.pg().pool()));
         return pools;

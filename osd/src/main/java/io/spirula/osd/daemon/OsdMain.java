@@ -13,7 +13,7 @@ import static io.spirula.common.config.OsdConf.OSD_DATA;
 import static io.spirula.common.config.OsdConf.OSD_UUID;
 
 import io.spirula.common.admin.AdminSocketService;
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
@@ -22,8 +22,8 @@ import io.spirula.common.config.HostName;
 import io.spirula.common.config.Setting;
 import io.spirula.common.config.SystemNameService;
 import io.spirula.common.daemon.BindAddressPicker;
-import io.spirula.common.daemon.DaemonOptions;
-import io.spirula.common.daemon.DaemonProgram;
+import io.spirula.common.daemon.DaemonCommandLine;
+import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.daemon.StartupConfigFetcher;
@@ -47,11 +47,11 @@ import io.spirula.osd.cls.ObjectClassRegistry;
 import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
-import io.spirula.osd.store.disk.MemoryTarget;
-import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.disk.OsdMemoryBudget;
+import io.spirula.osd.store.extent.StoreFsck;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.memory.MemoryStore;
-import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import io.spirula.osd.store.rocks.StoreRebuild;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,36 +86,36 @@ public final class OsdMain {
     /** The number of times that a process rebuilds its database. A disk that damages it more often is failing. */
     private static final int MAX_REBUILDS = 3;
 
-    private final DaemonProgram program;
-    private final DaemonOptions options;
+    private final DaemonMainRunner program;
+    private final DaemonCommandLine options;
     private final Config config;
     private final OsdSettings settings;
     private final Path dataDir;
     private final Path disk;
-    private final MemoryTarget memory;
+    private final OsdMemoryBudget memory;
     private int rebuilds;
 
-    private OsdMain(DaemonProgram program, DaemonOptions options) {
+    private OsdMain(DaemonMainRunner program, DaemonCommandLine options) {
         this.program = program;
         this.options = options;
         config = options.config();
         dataDir = Path.of(config.get(OSD_DATA));
         disk = dataDir.resolve("store");
         settings = OsdSettings.of(config, HostName.brief(), Map.of());
-        memory = MemoryTarget.read(config, dataDir);
+        memory = OsdMemoryBudget.read(config, dataDir);
     }
 
     /** Returns the settings with the metadata of this host and the store. */
     private OsdSettings withMetadata(Config config, BlockDevice device, MetricsEndpoint metrics) {
         SortedMap<String, String> metadata = HostMetadata.collect();
-        metadata.putAll(StoreMetadata.read(dataDir, device));
+        metadata.putAll(OsdStoreMetadataReport.read(dataDir, device));
         metadata.put("front_iface", BindAddressPicker.interfaceOf(config.get(PUBLIC_ADDR)));
         metadata.put("back_iface", BindAddressPicker.interfaceOf(config.get(CLUSTER_ADDR)));
         if (!metrics.address().isEmpty()) {
             metadata.put(PrometheusTextWriter.ENDPOINT_ADDRESS, metrics.address());
         }
         OsdSettings complete = OsdSettings.of(config, HostName.brief(), metadata);
-        String chosen = StoreMetadata.chosenClass(dataDir);
+        String chosen = OsdStoreMetadataReport.chosenClass(dataDir);
         return chosen.isEmpty() ? complete : complete.withCrushClass(chosen);
     }
 
@@ -130,12 +130,12 @@ public final class OsdMain {
     }
 
     /** Runs the program and returns the exit code. */
-    public static int run(List<String> args, DaemonLog log) {
-        DaemonProgram program = new DaemonProgram("ceph-osd", Set.of(OsdException.class, StoreException.class));
+    public static int run(List<String> args, DaemonLogControl log) {
+        DaemonMainRunner program = new DaemonMainRunner("ceph-osd", Set.of(OsdException.class, StoreException.class));
         return program.run(() -> {
             List<String> usual = args.stream().filter(a -> !a.equals(FSCK)).toList();
             OsdMain main =
-                    new OsdMain(program, DaemonOptions.parse(usual, EntityType.OSD, OWN_OPTIONS, System.getenv()));
+                    new OsdMain(program, DaemonCommandLine.parse(usual, EntityType.OSD, OWN_OPTIONS, System.getenv()));
             if (usual.size() < args.size()) {
                 return main.checkStore();
             }
@@ -171,7 +171,7 @@ public final class OsdMain {
                     "the directory for the database, " + database + ", is missing: mount its disk, or create it");
         }
         Uuid cluster = clusterFsid();
-        Uuid named = DaemonOptions.uuid("osd_uuid", config.get(OSD_UUID));
+        Uuid named = DaemonCommandLine.uuid("osd_uuid", config.get(OSD_UUID));
         Uuid fsid = named == null ? Uuid.random(new SecureRandom()) : named;
         try {
             Files.createDirectories(dataDir);
@@ -181,8 +181,8 @@ public final class OsdMain {
             }
             Files.writeString(dataDir.resolve(STORE_KIND), settings.objectStore() + "\n");
             Files.writeString(dataDir.resolve("whoami"), settings.whoami() + "\n");
-            StoreMetadata.write(dataDir, Instant.now());
-            if (options.values().containsKey(DaemonOptions.MAKE_KEY)) {
+            OsdStoreMetadataReport.write(dataDir, Instant.now());
+            if (options.values().containsKey(DaemonCommandLine.MAKE_KEY)) {
                 OsdKeyGenerator.write(config, dataDir.resolve("keyring"), new SecureRandom(), Instant.now());
             }
         } catch (IOException e) {
@@ -228,16 +228,16 @@ public final class OsdMain {
      * null if there are none.
      */
     private @Nullable String unusedDevicePaths() {
-        List<String> unused = StoreMetadata.unusedDevicePaths(dataDir, disk, config);
-        return unused.isEmpty() || !RocksStore.exists(disk)
+        List<String> unused = OsdStoreMetadataReport.unusedDevicePaths(dataDir, disk, config);
+        return unused.isEmpty() || !RocksExtentStoreFactory.exists(disk)
                 ? null
                 : "the store in " + disk + " stays where it was created, and does not use " + String.join(", ", unused);
     }
 
     private void makeOnDisk(Uuid cluster, Uuid fsid, @Nullable Path device, @Nullable Path database)
             throws InterruptedException {
-        if (!RocksStore.exists(disk)) {
-            RocksStore.create(disk, device, database);
+        if (!RocksExtentStoreFactory.exists(disk)) {
+            RocksExtentStoreFactory.create(disk, device, database);
         }
         NettyReactor reactor = NettyReactor.start("mkfs");
         CountDownLatch durable = new CountDownLatch(1);
@@ -246,7 +246,7 @@ public final class OsdMain {
                 program.failed(why);
                 durable.countDown();
             });
-            DaemonProgram.on(reactor, () -> {
+            DaemonMainRunner.on(reactor, () -> {
                 OsdDaemon.makeStore(store, cluster, settings.whoami(), fsid, durable::countDown);
                 return store;
             });
@@ -260,9 +260,9 @@ public final class OsdMain {
 
     /** Checks the integrity of the store, as ceph-bluestore-tool fsck does for BlueStore. */
     private int checkStore() {
-        StoreCheck.Result result;
+        StoreFsck.Result result;
         try {
-            result = RocksStore.check(disk, System.out::println);
+            result = RocksExtentStoreFactory.check(disk, System.out::println);
         } catch (StoreException e) {
             throw e.kind() == StoreException.Kind.DAMAGED ? withAdvice(e) : e;
         }
@@ -275,7 +275,7 @@ public final class OsdMain {
         return result.problems() == 0 ? 0 : 1;
     }
 
-    private int serve(DaemonLog log) throws InterruptedException {
+    private int serve(DaemonLogControl log) throws InterruptedException {
         if (!Files.isDirectory(dataDir)) {
             throw new OsdException("there is no OSD in " + dataDir + ": make one with --mkfs");
         }
@@ -316,14 +316,14 @@ public final class OsdMain {
     }
 
     /** Runs the OSD until the process is told to end. Throws the reason if the OSD fails. */
-    private void runDaemon(DaemonLog log) throws InterruptedException {
+    private void runDaemon(DaemonLogControl log) throws InterruptedException {
         Keyring keyring = options.keyring(dataDir.resolve("keyring").toString());
         List<MonInfo> monitors = InitialMonitors.find(config, new SystemNameService(LOOKUP_TIMEOUT));
         NettyReactor reactor = NettyReactor.start("osd", this::broken);
         try {
             ObjectStore store = isMemoryStore() ? memory(reactor) : openStore(reactor, program::failed);
             try {
-                DaemonProgram.on(reactor, () -> {
+                DaemonMainRunner.on(reactor, () -> {
                     OsdMetaStore.open(store).check(options.fsid(), settings.whoami());
                     return store;
                 });
@@ -355,7 +355,7 @@ public final class OsdMain {
             Config central,
             Keyring keyring,
             List<MonInfo> monitors,
-            DaemonLog log)
+            DaemonLogControl log)
             throws InterruptedException {
         BlockDevice device = BlockDevice.under(dataDir);
         Config placed = withClass(
@@ -366,11 +366,11 @@ public final class OsdMain {
         String host =
                 OsdSettings.of(placed, HostName.brief(), Map.of()).publicAddr().host();
         try (MetricsEndpoint metrics = new MetricsEndpoint(placed, host)) {
-            MemoryTarget.follow(placed, dataDir);
+            OsdMemoryBudget.follow(placed, dataDir);
             RandomGenerator random = new SecureRandom();
             PortRange ports = BindAddressPicker.ports(placed);
             DataBufferPool buffers = DataBufferPool.create();
-            OsdDaemon.Env env = new OsdDaemon.Env(
+            OsdDaemon.OsdDependencies env = new OsdDaemon.OsdDependencies(
                     withMetadata(placed, device, metrics),
                     reactor,
                     random,
@@ -391,9 +391,13 @@ public final class OsdMain {
     }
 
     private void runUntilStop(
-            OsdDaemon.Env env, NettyReactor reactor, Config placed, MetricsEndpoint metrics, DaemonLog log)
+            OsdDaemon.OsdDependencies env,
+            NettyReactor reactor,
+            Config placed,
+            MetricsEndpoint metrics,
+            DaemonLogControl log)
             throws InterruptedException {
-        OsdDaemon daemon = DaemonProgram.on(reactor, () -> {
+        OsdDaemon daemon = DaemonMainRunner.on(reactor, () -> {
             OsdDaemon d = new OsdDaemon(env);
             d.setLoadAverage(HostMetadata::loadPerProcessor);
             d.start();
@@ -401,8 +405,8 @@ public final class OsdMain {
         });
         Labels labels = Labels.of("ceph_daemon", "osd." + settings.whoami());
         metrics.setSource(MetricsEndpoint.counters(reactor, daemon.counters(), labels));
-        AdminSocketService adminSocket =
-                DaemonProgram.on(reactor, () -> AdminSocketService.open(placed, daemon.commandTable(), reactor, log));
+        AdminSocketService adminSocket = DaemonMainRunner.on(
+                reactor, () -> AdminSocketService.open(placed, daemon.commandTable(), reactor, log));
         program.awaitStop();
         adminSocket.close();
         CountDownLatch left = new CountDownLatch(1);
@@ -435,8 +439,9 @@ public final class OsdMain {
         }
         StoreOptions rocks = limits();
         try {
-            return DaemonProgram.on(
-                    reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(withAdvice(why))));
+            return DaemonMainRunner.on(
+                    reactor,
+                    () -> RocksExtentStoreFactory.open(disk, rocks, reactor, why -> failed.accept(withAdvice(why))));
         } catch (StoreException e) {
             throw e.kind() == StoreException.Kind.IO ? e : withAdvice(e); // for example, files without read permission
         }
@@ -466,7 +471,7 @@ public final class OsdMain {
     }
 
     private static void close(NettyReactor reactor, ObjectStore store) throws InterruptedException {
-        DaemonProgram.on(reactor, () -> {
+        DaemonMainRunner.on(reactor, () -> {
             store.close();
             return store;
         });
@@ -475,7 +480,7 @@ public final class OsdMain {
     private ObjectStore memory(NettyReactor reactor) throws InterruptedException {
         Uuid cluster = clusterFsid();
         Uuid fsid = storedFsid();
-        return DaemonProgram.on(reactor, () -> {
+        return DaemonMainRunner.on(reactor, () -> {
             MemoryStore store = new MemoryStore(reactor);
             OsdDaemon.makeStore(store, cluster, settings.whoami(), fsid, () -> {});
             return store;
@@ -484,7 +489,7 @@ public final class OsdMain {
 
     private Uuid storedFsid() {
         try {
-            Uuid fsid = DaemonOptions.uuid("the OSD's fsid", Files.readString(dataDir.resolve("fsid")));
+            Uuid fsid = DaemonCommandLine.uuid("the OSD's fsid", Files.readString(dataDir.resolve("fsid")));
             if (fsid != null) {
                 return fsid;
             }

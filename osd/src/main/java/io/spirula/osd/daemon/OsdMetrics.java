@@ -113,13 +113,13 @@ final class OsdMetrics {
                 () -> pgs.all().stream().filter(pg -> !pg.isPrimary()).count());
     }
 
-    private void space(Supplier<ObjectStore.Usage> usage) {
+    private void space(Supplier<ObjectStore.DiskSpaceUsage> usage) {
         counters.gauge(
                 "stat_bytes",
                 new Description("OSD size", "size", 8, "bytes"),
                 () -> usage.get().totalBytes());
         counters.gauge("stat_bytes_used", new Description("Used space", "used", 8, "bytes"), () -> {
-            ObjectStore.Usage now = usage.get();
+            ObjectStore.DiskSpaceUsage now = usage.get();
             return now.totalBytes() - now.availableBytes();
         });
         counters.gauge(

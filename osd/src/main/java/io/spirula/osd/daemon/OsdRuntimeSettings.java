@@ -18,7 +18,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
 import io.spirula.osd.heartbeat.DiskWatchdog;
 import io.spirula.osd.heartbeat.HeartbeatSettings;
-import io.spirula.osd.heartbeat.MarkdownLog;
+import io.spirula.osd.heartbeat.MarkedDownCounter;
 import java.time.Duration;
 
 /**
@@ -40,7 +40,7 @@ record OsdRuntimeSettings(
         double failsafeFullRatio,
         DiskWatchdog.Limits diskLimits,
         Duration complaintTime,
-        MarkdownLog.Limit markdowns,
+        MarkedDownCounter.Limit markdowns,
         Duration reportInterval,
         Duration beaconInterval,
         Duration removalPause,
@@ -60,7 +60,7 @@ record OsdRuntimeSettings(
                 config.get(OSD_FAILSAFE_FULL_RATIO),
                 new DiskWatchdog.Limits(config.get(OSD_OP_THREAD_TIMEOUT), config.get(OSD_OP_THREAD_SUICIDE_TIMEOUT)),
                 config.get(OSD_OP_COMPLAINT_TIME),
-                new MarkdownLog.Limit(
+                new MarkedDownCounter.Limit(
                         config.get(OSD_MAX_MARKDOWN_COUNT).intValue(), config.get(OSD_MAX_MARKDOWN_PERIOD)),
                 config.get(MGR_STATS_PERIOD),
                 config.get(OSD_BEACON_REPORT_INTERVAL),

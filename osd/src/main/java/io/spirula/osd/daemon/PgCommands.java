@@ -1,10 +1,10 @@
 package io.spirula.osd.daemon;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
@@ -30,7 +30,7 @@ final class PgCommands {
     private final Supplier<OsdMap> map;
     private final PgRegistry pgs;
     private final CommandTable table;
-    private final Map<String, Action> actions = new TreeMap<>();
+    private final Map<String, PgCommandHandler> actions = new TreeMap<>();
 
     PgCommands(CommandTable table, Supplier<OsdMap> map, PgRegistry pgs) {
         this.table = table;
@@ -56,27 +56,27 @@ final class PgCommands {
     }
 
     /** The implementation of a command, which may answer later. */
-    private interface Action {
-        void run(PlacementGroup pg, CommandCall call, Consumer<Outcome> done);
+    private interface PgCommandHandler {
+        void run(PlacementGroup pg, CommandInvocation call, Consumer<CommandHandlerResult> done);
     }
 
-    private void command(String name, String arguments, String help, String permission, Action action) {
+    private void command(String name, String arguments, String help, String permission, PgCommandHandler action) {
         actions.put(name, action);
         table.add(name + PGID_ARGUMENT + arguments, help, "osd", permission, this::now);
         table.add(OLD_FORM + name + arguments, "", "osd", permission, this::now);
     }
 
     /** Returns whether this class handles a command. */
-    boolean knows(CommandCall call) {
+    boolean knows(CommandInvocation call) {
         return call.prefix().equals("pg") || actions.containsKey(call.prefix());
     }
 
     /** Runs a command for the admin socket, which needs the reply immediately. */
-    private Outcome now(CommandCall call) {
+    private CommandHandlerResult now(CommandInvocation call) {
         if (primaryPg(call) == null) {
-            return Outcome.refused(Errno.EAGAIN, "not primary for pgid " + call.find("pgid"));
+            return CommandHandlerResult.refused(Errno.EAGAIN, "not primary for pgid " + call.find("pgid"));
         }
-        Outcome[] outcome = {Outcome.text("in progress")};
+        CommandHandlerResult[] outcome = {CommandHandlerResult.text("in progress")};
         run(call, o -> outcome[0] = o);
         return outcome[0];
     }
@@ -85,9 +85,9 @@ final class PgCommands {
      * Runs a command. There is no reply if another OSD is the PG's primary: the client learns that from a newer map and
      * sends the command there.
      */
-    void run(CommandCall call, Consumer<Outcome> done) {
+    void run(CommandInvocation call, Consumer<CommandHandlerResult> done) {
         try {
-            Action action = actions.get(call.prefix().equals("pg") ? call.string("cmd") : call.prefix());
+            PgCommandHandler action = actions.get(call.prefix().equals("pg") ? call.string("cmd") : call.prefix());
             if (action == null) {
                 throw new CommandException(Errno.EINVAL, "invalid command json");
             }
@@ -96,12 +96,12 @@ final class PgCommands {
                 action.run(pg, call, done);
             }
         } catch (CommandException r) {
-            done.accept(Outcome.refused(r.errno(), r.text()));
+            done.accept(CommandHandlerResult.refused(r.errno(), r.text()));
         }
     }
 
     /** Returns the command's PG, or null if another OSD is the primary. */
-    private @Nullable PlacementGroup primaryPg(CommandCall call) {
+    private @Nullable PlacementGroup primaryPg(CommandInvocation call) {
         String text = call.find("pgid");
         if (text == null) {
             throw new CommandException(Errno.EINVAL, "no pgid specified");
@@ -119,7 +119,7 @@ final class PgCommands {
         return pg.isPrimary() ? pg : null;
     }
 
-    private static Action scrub(boolean deep) {
+    private static PgCommandHandler scrub(boolean deep) {
         return (pg, call, done) -> {
             Duration age = Duration.ofSeconds(Math.clamp(call.integer("time", 0), 0, Integer.MAX_VALUE));
             String stamp = TimeFormats.local(pg.scrubs().backdate(deep, age));
@@ -127,7 +127,7 @@ final class PgCommands {
         };
     }
 
-    private static Outcome query(PlacementGroup pg, CommandCall call) {
+    private static CommandHandlerResult query(PlacementGroup pg, CommandInvocation call) {
         return Json.answer(call, pg.query());
     }
 }

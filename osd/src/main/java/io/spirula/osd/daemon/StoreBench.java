@@ -5,17 +5,17 @@ import static io.spirula.common.config.OsdConf.OSD_BENCH_LARGE_SIZE_MAX_THROUGHP
 import static io.spirula.common.config.OsdConf.OSD_BENCH_MAX_BLOCK_SIZE;
 import static io.spirula.common.config.OsdConf.OSD_BENCH_SMALL_SIZE_MAX_IOPS;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pg.PgHost;
+import io.spirula.osd.pg.OsdServicesForPg;
 import io.spirula.osd.pgcore.OsdFullState;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
@@ -35,7 +35,7 @@ final class StoreBench {
     private static final int IN_FLIGHT_WRITES = 64;
     private static final int LISTED = 256;
 
-    private final PgHost host;
+    private final OsdServicesForPg host;
     private boolean running;
 
     /**
@@ -48,23 +48,23 @@ final class StoreBench {
         }
     }
 
-    StoreBench(PgHost host) {
+    StoreBench(OsdServicesForPg host) {
         this.host = host;
     }
 
-    void run(CommandCall call, Consumer<Outcome> done) {
+    void run(CommandInvocation call, Consumer<CommandHandlerResult> done) {
         Workload load;
         try {
             load = load(call);
         } catch (CommandException r) {
-            done.accept(Outcome.refused(r.errno(), r.text()));
+            done.accept(CommandHandlerResult.refused(r.errno(), r.text()));
             return;
         }
         running = true;
         remove(ObjectId.MIN, () -> new Run(load, call.format(), done).begin());
     }
 
-    private Workload load(CommandCall call) {
+    private Workload load(CommandInvocation call) {
         long count = call.integer("count", 1L << 30);
         long size = call.integer("size", 4L << 20);
         long objectBytes = Math.max(0, call.integer("object_size", 0));
@@ -132,14 +132,14 @@ final class StoreBench {
 
     private final class Run {
         private final Workload load;
-        private final Consumer<Outcome> done;
+        private final Consumer<CommandHandlerResult> done;
         private final String format;
         private final Bytes block;
         private long started;
         private long submitted;
         private long written;
 
-        Run(Workload load, String format, Consumer<Outcome> done) {
+        Run(Workload load, String format, Consumer<CommandHandlerResult> done) {
             this.load = load;
             this.format = format;
             this.done = done;
@@ -179,9 +179,9 @@ final class StoreBench {
             return transaction;
         }
 
-        private Outcome result(double seconds) {
+        private CommandHandlerResult result(double seconds) {
             double rate = load.bytes() / seconds;
-            return Outcome.output(Json.render(
+            return CommandHandlerResult.output(Json.render(
                     Json.object()
                             .put("bytes_written", load.bytes())
                             .put("blocksize", load.askedBytes())

@@ -1,8 +1,8 @@
 package io.spirula.osd.daemon;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.pg.PgRegistry;
@@ -21,14 +21,15 @@ record StoreCommands(ObjectStore store, PgRegistry pgs, Clock clock) {
         table.act("flush_store_cache", "Flush bluestore internal cache", "rw", _ -> store.dropCaches());
     }
 
-    private void compact(CommandCall call, Consumer<Outcome> done) {
+    private void compact(CommandInvocation call, Consumer<CommandHandlerResult> done) {
         long began = clock.nanoTime();
         boolean taken = store.compact(failure -> done.accept(
                 failure == null
                         ? Json.answer(call, Json.object().put("elapsed_time", (clock.nanoTime() - began) / 1e9))
-                        : Outcome.refused(Errno.EIO, "the compaction has failed: " + failure.getMessage())));
+                        : CommandHandlerResult.refused(
+                                Errno.EIO, "the compaction has failed: " + failure.getMessage())));
         if (!taken) {
-            done.accept(Outcome.refused(Errno.EBUSY, "the store is being compacted already"));
+            done.accept(CommandHandlerResult.refused(Errno.EBUSY, "the store is being compacted already"));
         }
     }
 
@@ -38,7 +39,7 @@ record StoreCommands(ObjectStore store, PgRegistry pgs, Clock clock) {
     }
 
     /** Reports the cache status. Object data is not cached by the OSD, but by RocksDB and the kernel. */
-    private Object status(CommandCall call) {
+    private Object status(CommandInvocation call) {
         int contexts = pgs.byId().values().stream()
                 .mapToInt(pg -> pg.contexts().size())
                 .sum();

@@ -17,7 +17,7 @@ public interface ObjectHook {
      * exception, the write fails with EIO. A write that is interrupted, for example by the failure of an OSD, starts
      * again, and its hooks are asked again.
      */
-    default void before(ClientWrite write, Answer answer) {
+    default void before(ProposedWrite write, VerdictCallback answer) {
         answer.allow();
     }
 
@@ -32,7 +32,7 @@ public interface ObjectHook {
      * The callback through which a hook allows or refuses a write. May be called on any thread; calls after the first
      * have no effect.
      */
-    interface Answer {
+    interface VerdictCallback {
         void allow();
 
         /**

@@ -18,29 +18,29 @@ import java.util.TreeSet;
  */
 public final class CorruptShardLocator {
     /** A hypothesis that explains inconsistent shards: one shard is corrupt, or two were swapped. */
-    private static final class Hypothesis {
+    private static final class SuspectShards {
         final SortedSet<Integer> shards;
         /** The CRC32C of the object's data, corrected according to this hypothesis. */
         int digest = -1;
 
-        Hypothesis(Set<Integer> shards) {
+        SuspectShards(Set<Integer> shards) {
             this.shards = new TreeSet<>(shards);
         }
     }
 
     private final StripeLayout layout;
     private final ObjectInfo info;
-    private final List<Hypothesis> hypotheses = new ArrayList<>();
+    private final List<SuspectShards> hypotheses = new ArrayList<>();
     private long at;
 
     public CorruptShardLocator(StripeLayout layout, ObjectInfo info) {
         this.layout = layout;
         this.info = info;
         for (int one = 0; one < layout.shards(); one++) {
-            hypotheses.add(new Hypothesis(Set.of(one)));
+            hypotheses.add(new SuspectShards(Set.of(one)));
             for (int other = 0; other < one; other++) {
                 if (layout.shardSize(one, info.size()) == layout.shardSize(other, info.size())) {
-                    hypotheses.add(new Hypothesis(Set.of(one, other)));
+                    hypotheses.add(new SuspectShards(Set.of(one, other)));
                 }
             }
         }
@@ -62,7 +62,7 @@ public final class CorruptShardLocator {
         at += length;
     }
 
-    private boolean explains(Hypothesis hypothesis, byte[][] found, int length) {
+    private boolean explains(SuspectShards hypothesis, byte[][] found, int length) {
         byte[][] chunks = found.clone();
         int one = hypothesis.shards.first();
         int other = hypothesis.shards.last();

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * as the longest data shard, rounded up to the code's {@linkplain ErasureCode#pieceSize piece size}. Ceph:
  * ECUtil::stripe_info_t, which pads shards to whole stripes.
  */
-public final class StripeLayout implements Redundancy {
+public final class StripeLayout implements RedundancyScheme {
     /** Receives the pieces of an object's byte range that has been split at stripe unit boundaries. */
-    public interface PieceVisitor {
+    public interface StripeUnitVisitor {
         /**
          * Receives one piece of the byte range, which lies within a single stripe unit.
          *
@@ -191,7 +191,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /** Splits a range of an object at the stripe unit boundaries, and passes the parts to {@code visitor} in order. */
-    public void visit(long offset, int length, PieceVisitor visitor) {
+    public void visit(long offset, int length, StripeUnitVisitor visitor) {
         int done = 0;
         while (done < length) {
             long at = offset + done;

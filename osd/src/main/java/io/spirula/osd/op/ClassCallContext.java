@@ -8,11 +8,11 @@ import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodException;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.ClassMethodLimits;
-import io.spirula.osd.cls.ClassMethods;
 import io.spirula.osd.cls.OmapAccess;
 import io.spirula.osd.cls.OmapPage;
 import io.spirula.osd.store.ObjectStore;
@@ -26,10 +26,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link ClassContext} of one run of a class method. Executes the method's writes as ordinary OSD ops, so that the
- * same limits apply.
+ * The {@link ClassMethodContext} of one run of a class method. Executes the method's writes as ordinary OSD ops, so
+ * that the same limits apply.
  */
-final class ClassCallContext implements ClassContext {
+final class ClassCallContext implements ClassMethodContext {
     /**
      * Aborts a class method that needs a disk read, or that has violated its flags or budget. Class methods must not
      * catch it.
@@ -77,12 +77,12 @@ final class ClassCallContext implements ClassContext {
 
     @Override
     public void reserve(long bytes) {
-        ClassMethods.require(bytes <= x.limits().maxRequestBytes() / 2 - usedBytes, Errno.EMSGSIZE);
+        ClassMethodHelpers.require(bytes <= x.limits().maxRequestBytes() / 2 - usedBytes, Errno.EMSGSIZE);
         usedBytes += bytes;
     }
 
     private Bytes counted(Bytes value) {
-        ClassMethods.require(value.size() <= x.limits().maxDecodedBytes(), Errno.EMSGSIZE);
+        ClassMethodHelpers.require(value.size() <= x.limits().maxDecodedBytes(), Errno.EMSGSIZE);
         reserve(value.size());
         return value;
     }
@@ -110,14 +110,14 @@ final class ClassCallContext implements ClassContext {
         checkTime();
         int result = OpDispatch.execute(x, new ObjectOp(code, args, input));
         if (result < 0) {
-            throw new ClassException(-result);
+            throw new ClassMethodException(-result);
         }
-        ClassMethods.require(!x.budget.isExceeded(), Errno.EMSGSIZE);
+        ClassMethodHelpers.require(!x.budget.isExceeded(), Errno.EMSGSIZE);
         x.userModify();
     }
 
     private void change(OsdOpCode code, Bytes input) {
-        change(code, ObjectOpArgs.Raw.NONE, input);
+        change(code, ObjectOpArgs.UndecodedArgs.NONE, input);
     }
 
     @Override
@@ -201,7 +201,7 @@ final class ClassCallContext implements ClassContext {
     public Bytes read(long offset, long length) {
         reading();
         if (!x.environment.supportsOmap()) { // erasure-coded
-            throw new ClassException(Errno.EOPNOTSUPP);
+            throw new ClassMethodException(Errno.EOPNOTSUPP);
         }
         ObjectStore.Extent extent = DataReadOps.clipped(x, new ObjectOpArgs.Extent(offset, length, 0, 0));
         if (extent.length() == 0) {
@@ -224,7 +224,7 @@ final class ClassCallContext implements ClassContext {
             waiting = true;
             throw new MethodAbortedException();
         }
-        throw new ClassException(-result);
+        throw new ClassMethodException(-result);
     }
 
     @Override

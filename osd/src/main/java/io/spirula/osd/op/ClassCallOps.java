@@ -7,8 +7,8 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.cls.ObjectClassRegistry;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.StoreException;
@@ -39,7 +39,7 @@ final class ClassCallOps {
          * @throws MalformedInput if its input is too short
          */
         static Request of(ObjectOp op) {
-            ObjectOpArgs.Call args = (ObjectOpArgs.Call) op.args();
+            ObjectOpArgs.ClassMethodCallArgs args = (ObjectOpArgs.ClassMethodCallArgs) op.args();
             Decoder in = new Decoder(op.input());
             return new Request(
                     in.raw(args.classLength()).utf8(),
@@ -62,13 +62,15 @@ final class ClassCallOps {
      * Returns the names and flags of the class method that a CALL op invokes, for the caps check.
      *
      * @throws MalformedInput if the op cannot be decoded
-     * @throws ClassException with EOPNOTSUPP if the method does not exist, or with EPERM if its class may not be loaded
+     * @throws ClassMethodException with EOPNOTSUPP if the method does not exist, or with EPERM if its class may not be
+     *     loaded
      */
     static OsdCaps.ClassMethodCall describeForCaps(OpEnvironment environment, ObjectOp op) {
         Request request = Request.of(op);
         ClassMethod method = request.find(environment);
         if (method == null) {
-            throw new ClassException(environment.classes().isKnown(request.className) ? Errno.EOPNOTSUPP : Errno.EPERM);
+            throw new ClassMethodException(
+                    environment.classes().isKnown(request.className) ? Errno.EOPNOTSUPP : Errno.EPERM);
         }
         boolean isListed = ObjectClassRegistry.isListed(request.className);
         return new OsdCaps.ClassMethodCall(
@@ -120,7 +122,7 @@ final class ClassCallOps {
             return Objects.requireNonNull(method.body().call(context, request.input), "the method's result");
         } catch (CacheMissException | StoreException e) {
             throw e; // The method runs again, or this replica of the object is damaged.
-        } catch (ClassException e) {
+        } catch (ClassMethodException e) {
             return ClassMethod.Result.failed(e.errno());
         } catch (MalformedInput e) {
             return ClassMethod.Result.failed(Errno.EINVAL);

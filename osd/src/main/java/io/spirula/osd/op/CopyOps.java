@@ -3,7 +3,7 @@ package io.spirula.osd.op;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.message.op.CopyFromSource;
+import io.spirula.common.message.op.CopyFromSourceObject;
 import io.spirula.common.message.op.CopyGetChunk;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
@@ -121,7 +121,7 @@ final class CopyOps {
             return -Errno.EINVAL;
         }
         Decoder in = new Decoder(op.input());
-        CopyFromSource named = CopyFromSource.decode(in);
+        CopyFromSourceObject named = CopyFromSourceObject.decode(in);
         TruncateSeqAndSize truncation = second && (args.flags() & HAS_TRUNCATION) != 0
                 ? new TruncateSeqAndSize(in.i32() & 0xffffffffL, in.u64())
                 : null;

@@ -7,7 +7,7 @@ import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassException;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.store.ObjectStore.Extent;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ final class DataReadOps {
         return x.read(0, x.state.size, data -> {
             try {
                 return then.applyAsInt(data);
-            } catch (ClassException e) {
+            } catch (ClassMethodException e) {
                 return -e.errno();
             } catch (MalformedInput e) {
                 return -Errno.EINVAL;

@@ -68,8 +68,8 @@ public final class ObjectContext extends ObjectLock {
         return state.size;
     }
 
-    public ObjectInfo.Summary summary() {
-        return new ObjectInfo.Summary(state.version, state.size);
+    public ObjectInfo.VersionAndSize summary() {
+        return new ObjectInfo.VersionAndSize(state.version, state.size);
     }
 
     /** Returns whether the object was deleted, but is still in the store, because it has clones. Ceph: is_whiteout. */

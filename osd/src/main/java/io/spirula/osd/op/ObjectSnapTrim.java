@@ -48,7 +48,7 @@ public final class ObjectSnapTrim {
      * @param first the version of the first log entry
      */
     public List<LogEntryWithChanges> seal(
-            ObjectContext clone, long snapshot, PoolSnapshots removed, EVersion first, Instant now) {
+            ObjectContext clone, long snapshot, PoolSnapState removed, EVersion first, Instant now) {
         List<LogEntryWithChanges> steps = new ArrayList<>(2);
         long id = clone.id().snap();
         List<Long> left = snapSet.snapsOf(id).stream()

@@ -3,7 +3,7 @@ package io.spirula.osd.op;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,8 @@ final class OmapLookup<T> implements IntSupplier {
         SortedMap<Bytes, Bytes> found = x.state.hasOmap() ? OmapReadOps.find(x, keys) : new TreeMap<>();
         long bytes = OpResourceBudget.size(found.values());
         valueBytes += bytes;
-        ClassMethods.require(valueBytes <= OmapReadOps.maxValueBytes(x) && x.budget.mayRead(bytes), Errno.EMSGSIZE);
+        ClassMethodHelpers.require(
+                valueBytes <= OmapReadOps.maxValueBytes(x) && x.budget.mayRead(bytes), Errno.EMSGSIZE);
         slice.forEach(entry -> use.visit(entry.getKey(), entry.getValue(), found.get(entry.getKey())));
         slice.clear();
         return left > 0 ? OpExecution.AGAIN : use.finish();

@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapPage;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.OmapPairs;
@@ -42,7 +42,7 @@ final class OmapReadOps {
 
     private static int list(OpExecution x, Bytes after, long max, Bytes prefix, boolean withValues) {
         List<Bytes> texts = new ArrayList<>();
-        Listing listing = new Listing(x, prefix, max, withValues, (key, value) -> {
+        BoundedOmapVisitor listing = new BoundedOmapVisitor(x, prefix, max, withValues, (key, value) -> {
             texts.add(key);
             if (withValues) {
                 texts.add(value);
@@ -59,13 +59,13 @@ final class OmapReadOps {
     /** Returns the next omap entries whose keys start with {@code prefix}, up to the limits of one operation. */
     static OmapPage page(OpExecution x, Bytes after, Bytes prefix, long max) {
         TreeMap<Bytes, Bytes> pairs = new TreeMap<>();
-        Listing listing = new Listing(x, prefix, max, true, pairs::put);
+        BoundedOmapVisitor listing = new BoundedOmapVisitor(x, prefix, max, true, pairs::put);
         listing.run(after);
         return new OmapPage(pairs, listing.more);
     }
 
     /** Passes the omap entries with a key prefix to a callback, up to the limits of one op. */
-    private static final class Listing {
+    private static final class BoundedOmapVisitor {
         private final OpExecution x;
         private final Bytes prefix;
         private final long maxCount;
@@ -81,7 +81,7 @@ final class OmapReadOps {
         private int count;
         private boolean more;
 
-        Listing(OpExecution x, Bytes prefix, long max, boolean withValues, BiConsumer<Bytes, Bytes> found) {
+        BoundedOmapVisitor(OpExecution x, Bytes prefix, long max, boolean withValues, BiConsumer<Bytes, Bytes> found) {
             OpLimits limits = x.limits();
             this.x = x;
             this.prefix = prefix;
@@ -142,14 +142,14 @@ final class OmapReadOps {
     /**
      * Returns the omap entries with the given keys, omitting missing ones.
      *
-     * @throws io.spirula.osd.cls.ClassException with EMSGSIZE if the values are too large in total
+     * @throws io.spirula.osd.cls.ClassMethodException with EMSGSIZE if the values are too large in total
      */
     static SortedMap<Bytes, Bytes> find(OpExecution x, Collection<Bytes> keys) {
         long max = maxValueBytes(x);
         SortedMap<Bytes, Bytes> found = x.store().omapValues(x.collection(), x.id(), keys, max);
         long bytes = OpResourceBudget.size(found.values());
         x.budget.cost.work(bytes);
-        ClassMethods.require(bytes <= max, Errno.EMSGSIZE);
+        ClassMethodHelpers.require(bytes <= max, Errno.EMSGSIZE);
         return found;
     }
 

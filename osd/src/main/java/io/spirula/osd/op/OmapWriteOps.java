@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.OmapPairs;
 
@@ -21,11 +21,11 @@ final class OmapWriteOps {
     /**
      * Validates omap entries and returns them.
      *
-     * @throws io.spirula.osd.cls.ClassException with ENAMETOOLONG if a key is too long
+     * @throws io.spirula.osd.cls.ClassMethodException with ENAMETOOLONG if a key is too long
      */
     static OmapPairs checked(OmapPairs pairs) {
         if (pairs.size() > KEY_BYTES_MAX) {
-            pairs.forEach((key, _) -> ClassMethods.require(key.size() <= KEY_BYTES_MAX, Errno.ENAMETOOLONG));
+            pairs.forEach((key, _) -> ClassMethodHelpers.require(key.size() <= KEY_BYTES_MAX, Errno.ENAMETOOLONG));
         }
         return pairs;
     }

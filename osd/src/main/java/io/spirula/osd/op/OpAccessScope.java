@@ -1,6 +1,6 @@
 package io.spirula.osd.op;
 
-import io.spirula.common.message.op.CopyFromSource;
+import io.spirula.common.message.op.CopyFromSourceObject;
 import io.spirula.common.message.op.OsdOpCode;
 
 /**
@@ -10,7 +10,7 @@ import io.spirula.common.message.op.OsdOpCode;
 public enum OpAccessScope {
     /** The op accesses only the request's object and its clones. */
     OBJECT,
-    /** The op accesses the request's object, and reads a {@link CopyFromSource}. */
+    /** The op accesses the request's object, and reads a {@link CopyFromSourceObject}. */
     COPY_SOURCE,
     /** The op reads all of the PG's objects in the request's namespace, as a listing does. */
     NAMESPACE,

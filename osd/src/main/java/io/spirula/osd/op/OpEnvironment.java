@@ -32,7 +32,7 @@ public record OpEnvironment(
         ObjectClassRegistry classes,
         boolean supportsOmap,
         long appendAlignment,
-        PoolSnapshots snapshots,
+        PoolSnapState snapshots,
         WatchRegistry watchers,
         CopySourceReader others) {
     /**
@@ -40,7 +40,12 @@ public record OpEnvironment(
      */
     public interface BackendDataReader {
         /** Reads an object of that version and size as {@link ObjectStore#read} does. */
-        void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadCallback done);
+        void read(
+                ObjectId object,
+                ObjectInfo.VersionAndSize info,
+                long offset,
+                long length,
+                ObjectStore.ReadCallback done);
     }
 
     /**

@@ -6,14 +6,14 @@ import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.cls.ClassException;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -88,7 +88,7 @@ public final class OpExecution {
 
     final OpEnvironment environment;
     final ObjectContext context;
-    final OpOrigin source;
+    final ClientRequestOrigin source;
     final OpResourceBudget budget;
     private final MetadataCopyLimiter metadata;
     ObjectState state;
@@ -147,13 +147,14 @@ public final class OpExecution {
     }
 
     /** Creates the execution of an internal operation of the OSD, which is charged to no client. */
-    public OpExecution(OpEnvironment environment, ObjectContext context, OpOrigin source, List<ObjectOp> operations) {
+    public OpExecution(
+            OpEnvironment environment, ObjectContext context, ClientRequestOrigin source, List<ObjectOp> operations) {
         this(
                 environment,
                 context,
                 source,
                 operations,
-                new OpResourceBudget(environment.limits().get(), RequestCost.FREE, ClassCallOps.LOG::warn),
+                new OpResourceBudget(environment.limits().get(), RequestCostAccount.FREE, ClassCallOps.LOG::warn),
                 SnapContext.EMPTY);
     }
 
@@ -165,7 +166,7 @@ public final class OpExecution {
     public OpExecution(
             OpEnvironment environment,
             ObjectContext context,
-            OpOrigin source,
+            ClientRequestOrigin source,
             List<ObjectOp> operations,
             OpResourceBudget budget,
             SnapContext snaps) {
@@ -656,7 +657,7 @@ public final class OpExecution {
             int code;
             try {
                 code = budget.cost.timed(nextStep != null ? nextStep : () -> OpDispatch.execute(this, op));
-            } catch (ClassException e) {
+            } catch (ClassMethodException e) {
                 code = -e.errno();
             } catch (MalformedInput e) {
                 code = -Errno.EINVAL;

@@ -27,7 +27,7 @@ public record OpInfo(
      * Classifies an op vector as read, write and so on, and determines the caps that it needs.
      *
      * @throws io.spirula.common.encoding.MalformedInput if a CALL op cannot be decoded
-     * @throws io.spirula.osd.cls.ClassException if a called class method does not exist
+     * @throws io.spirula.osd.cls.ClassMethodException if a called class method does not exist
      */
     public static OpInfo of(OpEnvironment environment, List<ObjectOp> ops, boolean readWriteOrdered) {
         boolean reads = false;

@@ -2,9 +2,9 @@ package io.spirula.osd.op;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.store.ObjectChange;
 import java.util.Collection;
 import java.util.function.BiConsumer;
@@ -46,7 +46,7 @@ public final class OpResourceBudget {
      */
     private static final long UNCHARGED_BYTES = 64 << 10;
 
-    final RequestCost cost;
+    final RequestCostAccount cost;
     private final OpLimits limits;
     private final BiConsumer<String, @Nullable Throwable> log;
     private long inputBytes;
@@ -63,7 +63,7 @@ public final class OpResourceBudget {
      *
      * @param log writes a warning that the op vector has caused
      */
-    public OpResourceBudget(OpLimits limits, RequestCost cost, BiConsumer<String, @Nullable Throwable> log) {
+    public OpResourceBudget(OpLimits limits, RequestCostAccount cost, BiConsumer<String, @Nullable Throwable> log) {
         this.limits = limits;
         this.cost = cost;
         this.log = log;
@@ -111,11 +111,11 @@ public final class OpResourceBudget {
     /**
      * Charges the decoding of a list of omap keys and returns a decoder for it.
      *
-     * @throws io.spirula.osd.cls.ClassException with EMSGSIZE if there are too many keys
+     * @throws io.spirula.osd.cls.ClassMethodException with EMSGSIZE if there are too many keys
      */
     Decoder keys(Bytes input) {
         long count = new Decoder(input).count(Integer.BYTES);
-        ClassMethods.require(count * PAIR_BYTES <= limits.maxRequestBytes() / 2, Errno.EMSGSIZE);
+        ClassMethodHelpers.require(count * PAIR_BYTES <= limits.maxRequestBytes() / 2, Errno.EMSGSIZE);
         cost.work(count * PAIR_WORK_BYTES);
         return new Decoder(input);
     }
@@ -123,10 +123,10 @@ public final class OpResourceBudget {
     /**
      * Charges the decoding of a value and returns the value.
      *
-     * @throws io.spirula.osd.cls.ClassException with EMSGSIZE if it is too long
+     * @throws io.spirula.osd.cls.ClassMethodException with EMSGSIZE if it is too long
      */
     Bytes decoded(Bytes value) {
-        ClassMethods.require(value.size() <= limits.maxDecodedBytes(), Errno.EMSGSIZE);
+        ClassMethodHelpers.require(value.size() <= limits.maxDecodedBytes(), Errno.EMSGSIZE);
         computed(value.size());
         return value;
     }

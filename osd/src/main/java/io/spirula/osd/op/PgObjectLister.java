@@ -3,7 +3,7 @@ package io.spirula.osd.op;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.event.EventObjectNames;
+import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
@@ -12,7 +12,7 @@ import io.spirula.common.pg.PgNlsResponse;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
-import io.spirula.osd.cls.ClassException;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.cls.ListingFilter;
 import io.spirula.osd.cls.XattrListingFilter;
 import io.spirula.osd.store.ObjectStore;
@@ -88,7 +88,7 @@ public final class PgObjectLister {
             end = neighbours ? behindNeighbours(from) : end;
         } catch (MalformedInput e) {
             return OpExecution.OpResult.failed(Errno.EINVAL);
-        } catch (ClassException e) {
+        } catch (ClassMethodException e) {
             return OpExecution.OpResult.failed(e.errno());
         }
         long asked = ((ObjectOpArgs.PgList) op.args()).count();
@@ -206,7 +206,7 @@ public final class PgObjectLister {
 
     private static boolean isListed(ObjectId id, Bytes namespace) {
         boolean isIn = namespace.equals(ALL_NAMESPACES)
-                ? !id.namespace().equals(EventObjectNames.NAMESPACE)
+                ? !id.namespace().equals(WriteEventObjectNames.NAMESPACE)
                 : id.namespace().equals(namespace);
         return isIn && id.snap() == ObjectId.HEAD && !id.name().isEmpty();
     }

@@ -93,7 +93,7 @@ final class TmapOps {
 
     /** Moves a tmap from the object's data to its omap. */
     static int toOmap(OpExecution x, ObjectOp op) {
-        int flags = ((ObjectOpArgs.Raw) op.args()).bytes().get(0);
+        int flags = ((ObjectOpArgs.UndecodedArgs) op.args()).bytes().get(0);
         return DataReadOps.readAll(x, data -> {
             if (data.isEmpty()) {
                 return (flags & EMPTY_IS_FINE) != 0 ? 0 : -Errno.ENODATA;

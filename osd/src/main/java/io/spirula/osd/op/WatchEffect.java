@@ -26,7 +26,7 @@ public sealed interface WatchEffect {
     record Notify(long notifyId, long cookie, int timeoutSeconds, Bytes payload) implements WatchEffect {}
 
     /** A watcher's reply to the notification {@code notifyId}. */
-    record Acknowledge(long notifyId, long watchCookie, Bytes reply) implements WatchEffect {}
+    record NotifyAck(long notifyId, long watchCookie, Bytes reply) implements WatchEffect {}
 
     /** Estimates the bytes of memory that the OSD holds for a watch on an object. */
     static long watchBytes(ObjectId object) {

@@ -125,16 +125,16 @@ final class WatchNotifyOps {
             if (reply.size() > SHORT_REPLY_BYTES && !x.budget.mayKeep(copies * reply.size())) {
                 return -Errno.ENOMEM;
             }
-            return acknowledge(x, new WatchEffect.Acknowledge(notifyId, cookie, reply));
+            return acknowledge(x, new WatchEffect.NotifyAck(notifyId, cookie, reply));
         } catch (MalformedInput e) {
             // Old clients send the notification's number in the place of the cookie. Source: PrimaryLogPG.cc,
             // CEPH_OSD_OP_NOTIFY_ACK.
             long notifyId = ((ObjectOpArgs.Notify) op.args()).cookie();
-            return acknowledge(x, new WatchEffect.Acknowledge(notifyId, 0, Bytes.EMPTY));
+            return acknowledge(x, new WatchEffect.NotifyAck(notifyId, 0, Bytes.EMPTY));
         }
     }
 
-    private static int acknowledge(OpExecution x, WatchEffect.Acknowledge effect) {
+    private static int acknowledge(OpExecution x, WatchEffect.NotifyAck effect) {
         boolean visitsAll = effect.watchCookie() == 0;
         if (visitsAll && !x.budget.mayRead((long) x.state.watchers.size() * OpResourceBudget.PAIR_BYTES)) {
             return -Errno.EMSGSIZE;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authority the OSD with the newest log. An erasure-coded PG keeps this log up to its {@link EcCommonLogHead}.
  * @param want the wanted acting set: the primary first, or in an erasure-coded pool each at its shard's position, with
- *     {@link PeeringMap#NONE} for a shard that no OSD has
+ *     {@link PgOsdMapView#NONE} for a shard that no OSD has
  * @param backfill the OSDs, acting or only up, that need backfill; they receive writes without being in the wanted
  *     acting set
  * @param asyncRecovery the async recovery targets: OSDs that miss too many objects to join the acting set yet; they
@@ -34,7 +34,7 @@ record ActingSetChoice(
      * Returns all OSDs that receive writes: the acting set, plus the backfill and async recovery targets. Ceph:
      * acting_recovery_backfill.
      */
-    SortedSet<PgShard> participants(PeeringMap map) {
+    SortedSet<PgShard> participants(PgOsdMapView map) {
         TreeSet<PgShard> all = map.shards(want);
         all.addAll(backfill);
         all.addAll(asyncRecovery);
@@ -46,7 +46,7 @@ record ActingSetChoice(
      * acknowledged, or if too few shards are left to reconstruct the objects.
      */
     static @Nullable ActingSetChoice of(
-            PgShard self, PeeringMap map, SortedMap<PgShard, PgInfo> infos, ActingSetThresholds costs) {
+            PgShard self, PgOsdMapView map, SortedMap<PgShard, PgInfo> infos, ActingSetThresholds costs) {
         SortedMap<PgShard, PgInfo> candidates = candidates(infos);
         if (candidates.isEmpty()) {
             return null;
@@ -112,7 +112,7 @@ record ActingSetChoice(
     }
 
     private static ActingSetChoice choose(
-            PgShard authority, PeeringMap map, SortedMap<PgShard, PgInfo> infos, ActingSetThresholds costs) {
+            PgShard authority, PgOsdMapView map, SortedMap<PgShard, PgInfo> infos, ActingSetThresholds costs) {
         PgInfo best = Objects.requireNonNull(infos.get(authority), "the authority has no info");
         EVersion oldest = best.logTail();
         PgShard upPrimary = PgShard.replica(map.upPrimary());
@@ -161,7 +161,7 @@ record ActingSetChoice(
      * current acting set, then any other that has the shard. An OSD of the up set that lacks its shard is backfilled.
      */
     private static @Nullable ActingSetChoice chooseShards(
-            PgShard authority, PeeringMap map, SortedMap<PgShard, PgInfo> infos) {
+            PgShard authority, PgOsdMapView map, SortedMap<PgShard, PgInfo> infos) {
         EVersion oldest = Objects.requireNonNull(infos.get(authority), "the authority has no info")
                 .logTail();
         SortedSet<PgShard> up = map.shards(map.up());
@@ -178,10 +178,10 @@ record ActingSetChoice(
             if (target == null && now != null && isLogContiguous(infos.get(now), oldest)) {
                 target = now;
             }
-            want.add(target == null ? PeeringMap.NONE : target.osd());
+            want.add(target == null ? PgOsdMapView.NONE : target.osd());
         }
         infos.forEach((other, info) -> {
-            boolean isLacking = other.shard() < map.size() && want.get(other.shard()) == PeeringMap.NONE;
+            boolean isLacking = other.shard() < map.size() && want.get(other.shard()) == PgOsdMapView.NONE;
             if (isLacking && !want.contains(other.osd()) && isLogContiguous(info, oldest)) {
                 want.set(other.shard(), other.osd());
             }
@@ -202,7 +202,7 @@ record ActingSetChoice(
     private static SortedSet<PgShard> chooseAsyncRecovery(
             List<Integer> want,
             PgInfo best,
-            PeeringMap map,
+            PgOsdMapView map,
             SortedMap<PgShard, PgInfo> infos,
             ActingSetThresholds costs) {
         TreeMap<Long, TreeSet<PgShard>> byCost = new TreeMap<>();
@@ -231,7 +231,7 @@ record ActingSetChoice(
 
     private static List<PgShard> inOrder(List<Integer> osds) {
         return osds.stream()
-                .filter(o -> o != PeeringMap.NONE && o >= 0)
+                .filter(o -> o != PgOsdMapView.NONE && o >= 0)
                 .map(PgShard::replica)
                 .toList();
     }

@@ -5,7 +5,7 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgLogSlice;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
-import io.spirula.osd.layout.Redundancy;
+import io.spirula.osd.layout.RedundancyScheme;
 import io.spirula.osd.pglog.EcPartialWrites;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +34,7 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
      * @param log that candidate's log, starting at the oldest head among the shards that it covers
      */
     static EcCommonLogHead of(
-            SortedMap<PgShard, PgInfo> candidates, PgInfo newest, PgLogSlice log, Redundancy redundancy) {
+            SortedMap<PgShard, PgInfo> candidates, PgInfo newest, PgLogSlice log, RedundancyScheme redundancy) {
         EVersion settled = newest.logTail();
         TreeSet<EVersion> versions = new TreeSet<>();
         for (PgInfo info : candidates.values()) {
@@ -65,7 +65,7 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
                 .max(Comparator.comparing(PgInfo::lastUpdate))
                 .orElseThrow();
         return new EcCommonLogHead(
-                kept, PgInfos.withUpdate(closest, head, head, lastUserVersion(closest, kept)), goneBack);
+                kept, PgInfoUpdates.withUpdate(closest, head, head, lastUserVersion(closest, kept)), goneBack);
     }
 
     /**
@@ -76,7 +76,7 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
      * <p>Ceph also rolls back writes that a single shard lacks, and so loses acknowledged writes if one disk has
      * reverted to an earlier state.
      */
-    private static EVersion newestRestorable(SortedMap<PgShard, EVersion> reached, Redundancy redundancy) {
+    private static EVersion newestRestorable(SortedMap<PgShard, EVersion> reached, RedundancyScheme redundancy) {
         TreeSet<EVersion> versions = new TreeSet<>(reached.values());
         for (EVersion version : versions.descendingSet()) {
             List<PgShard> having = reached.entrySet().stream()
@@ -90,7 +90,7 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
         return versions.getFirst();
     }
 
-    private static boolean canLoseAny(List<PgShard> members, Redundancy redundancy) {
+    private static boolean canLoseAny(List<PgShard> members, RedundancyScheme redundancy) {
         return members.stream()
                 .allMatch(lost -> redundancy.isRecoverable(
                         members.stream().filter(member -> !member.equals(lost)).toList()));
@@ -116,7 +116,7 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
      *
      * @param started the last epoch in which the PG is known to have become active
      */
-    boolean isCertain(SortedMap<PgShard, PgInfo> infos, int started, Redundancy redundancy) {
+    boolean isCertain(SortedMap<PgShard, PgInfo> infos, int started, RedundancyScheme redundancy) {
         return redundancy.isRecoverable(infos.entrySet().stream()
                 .filter(e -> !e.getValue().isIncomplete() && e.getValue().lastEpochStarted() >= started)
                 .map(Map.Entry::getKey)

@@ -9,7 +9,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pglog.EcRollbackRecords;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PgLog;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -32,7 +32,7 @@ public final class OfflinePgMarks {
 
     /** Adds the creation of an empty PG to a transaction, marked as {@linkplain #isBeingImported being imported}. */
     public static void beginImport(ShardPgId pg, int bits, Transaction transaction) {
-        PgMeta meta = new PgMeta(pg);
+        PgMetaObject meta = new PgMetaObject(pg);
         transaction.add(new Transaction.CreateCollection(meta.collection(), bits));
         meta.put(IMPORTING, Bytes.EMPTY);
         meta.writeTo(transaction);
@@ -44,7 +44,7 @@ public final class OfflinePgMarks {
      * @throws StoreException if the PG has no stored info
      */
     public static Transaction finishImport(ObjectStore store, ShardPgId pg) {
-        PgMeta meta = new PgMeta(pg);
+        PgMetaObject meta = new PgMetaObject(pg);
         PgPeering.stored(store, pg);
         return new Transaction().add(meta.collection(), new ObjectChange.OmapRemove(meta.object(), List.of(IMPORTING)));
     }
@@ -54,7 +54,7 @@ public final class OfflinePgMarks {
      * mark cannot be read.
      */
     public static boolean isBeingImported(ObjectStore store, ShardPgId pg) {
-        PgMeta meta = new PgMeta(pg);
+        PgMetaObject meta = new PgMetaObject(pg);
         return StoreException.unlessFailed(() -> store.omapValues(meta.collection(), meta.object(), List.of(IMPORTING))
                         .get(IMPORTING))
                 .isPresent();
@@ -75,8 +75,8 @@ public final class OfflinePgMarks {
      * restores it.
      */
     public static Transaction markMissing(ObjectStore store, ShardPgId pg, ObjectId object, EVersion version) {
-        PgPeering.StoredInfo stored = PgPeering.stored(store, pg);
-        PgMeta meta = new PgMeta(pg);
+        PgPeering.StoredPgState stored = PgPeering.stored(store, pg);
+        PgMetaObject meta = new PgMetaObject(pg);
         MissingSet.addLost(store, meta, object, version);
         PgInfo info = stored.info().toBuilder().lastComplete(EVersion.ZERO).build();
         PgPeeringData.putInfo(meta, info, stored.past(), stored.epoch());
@@ -89,8 +89,8 @@ public final class OfflinePgMarks {
      * Returns the changes to the pgmeta object that store this PG info and mark the PG as {@linkplain #hasLoss having
      * lost data}.
      */
-    public static List<ObjectChange> noteLoss(PgPeering.StoredInfo stored) {
-        PgMeta meta = new PgMeta(stored.info().pg());
+    public static List<ObjectChange> noteLoss(PgPeering.StoredPgState stored) {
+        PgMetaObject meta = new PgMetaObject(stored.info().pg());
         PgPeeringData.putInfo(meta, stored.info(), stored.past(), stored.epoch());
         meta.put(ObjectStore.INCOMPLETE, Bytes.EMPTY);
         Transaction transaction = new Transaction();
@@ -105,7 +105,7 @@ public final class OfflinePgMarks {
      * log entries.
      */
     public static boolean hasLoss(ObjectStore store, ShardPgId pg) {
-        PgMeta meta = new PgMeta(pg);
+        PgMetaObject meta = new PgMetaObject(pg);
         return !store.omapValues(meta.collection(), meta.object(), List.of(ObjectStore.INCOMPLETE))
                 .isEmpty();
     }
@@ -117,7 +117,7 @@ public final class OfflinePgMarks {
      * @throws StoreException if the PG's stored info is lost
      */
     public static Transaction markIncomplete(ObjectStore store, ShardPgId pg) {
-        PgPeering.StoredInfo stored = PgPeering.stored(store, pg);
+        PgPeering.StoredPgState stored = PgPeering.stored(store, pg);
         Transaction transaction =
                 withEmptyLog(stored, stored.info().toBuilder().lastBackfill(ObjectId.MIN), EVersion.ZERO);
         if (pg.shard() != ShardPgId.NO_SHARD) {
@@ -139,7 +139,7 @@ public final class OfflinePgMarks {
      * @throws IllegalArgumentException if the copy is complete already, or is a shard of an erasure-coded PG
      */
     public static Transaction markComplete(ObjectStore store, ShardPgId pg, int epoch) {
-        PgPeering.StoredInfo stored = PgPeering.stored(store, pg);
+        PgPeering.StoredPgState stored = PgPeering.stored(store, pg);
         PgInfo info = stored.info();
         if (pg.shard() != ShardPgId.NO_SHARD) {
             throw new IllegalArgumentException("a shard of an erasure-coded PG cannot be marked complete");
@@ -182,8 +182,8 @@ public final class OfflinePgMarks {
         page.forEach(action);
     }
 
-    private static Transaction withEmptyLog(PgPeering.StoredInfo stored, PgInfo.Builder info, EVersion head) {
-        PgMeta meta = new PgMeta(stored.info().pg());
+    private static Transaction withEmptyLog(PgPeering.StoredPgState stored, PgInfo.Builder info, EVersion head) {
+        PgMetaObject meta = new PgMetaObject(stored.info().pg());
         PgInfo emptied = info.lastUpdate(head).lastComplete(head).logTail(head).build();
         PgPeeringData.putInfo(meta, emptied, stored.past(), stored.epoch());
         meta.put(PgLog.TAIL_KEY, EVersion.CODEC.toBytes(head));

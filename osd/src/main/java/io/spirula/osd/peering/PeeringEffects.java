@@ -31,7 +31,7 @@ public record PeeringEffects(
         List<PeeringEvent> whenDurable,
         List<MonitorRequest> monitor,
         List<ReservationRequest> reservations,
-        Set<Notice> notices) {
+        Set<PgComponentNotice> notices) {
     /** A message to another shard of the same PG. */
     public record MessageToPeer(PgShard to, Message message) {}
 
@@ -75,11 +75,11 @@ public record PeeringEffects(
         record CancelRemote() implements ReservationRequest {}
 
         /** Schedules the event after osd_recovery_retry_interval or osd_backfill_retry_interval. */
-        record Retry(RecoveryEvent event, boolean backfill) implements ReservationRequest {}
+        record ScheduleRetry(RecoveryEvent event, boolean backfill) implements ReservationRequest {}
     }
 
     /** The notifications from peering to the other components of a PG, such as the op path and recovery. */
-    public enum Notice {
+    public enum PgComponentNotice {
         /** A new interval has begun: operations in flight are dropped, clients will resend them, and recovery stops. */
         INTERVAL_CHANGED,
         /** The PG serves clients from now on. */
@@ -105,7 +105,7 @@ public record PeeringEffects(
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),
-                EnumSet.noneOf(Notice.class));
+                EnumSet.noneOf(PgComponentNotice.class));
     }
 
     void send(PgShard to, Message message) {
@@ -120,7 +120,7 @@ public record PeeringEffects(
         reservations.add(reservation);
     }
 
-    void notice(Notice notice) {
+    void notice(PgComponentNotice notice) {
         notices.add(notice);
     }
 }

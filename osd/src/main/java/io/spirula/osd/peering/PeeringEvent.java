@@ -3,10 +3,10 @@ package io.spirula.osd.peering;
 /** An event of a placement group's peering. Ceph's names (osd/PGPeeringEvent.h, PeeringState.h). */
 public sealed interface PeeringEvent {
     /** The PG was created or loaded. {@code map} is the OSD map that its state belongs to. Ceph: Initialize, Load. */
-    record Initialize(PeeringMap map) implements PeeringEvent {}
+    record Initialize(PgOsdMapView map) implements PeeringEvent {}
 
     /** The next OSD map has arrived. There is one event for each epoch, in order. */
-    record AdvMap(PeeringMap map) implements PeeringEvent {}
+    record AdvMap(PgOsdMapView map) implements PeeringEvent {}
 
     /** The PG has caught up with the OSD's newest map, and may act on it. */
     record ActMap() implements PeeringEvent {}

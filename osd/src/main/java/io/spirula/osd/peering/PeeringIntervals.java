@@ -16,7 +16,7 @@ public final class PeeringIntervals {
     private PeeringIntervals() {}
 
     /** Returns whether {@code after} begins a new interval for the PG {@code seed} of its pool. */
-    public static boolean isNew(int seed, PeeringMap before, PeeringMap after) {
+    public static boolean isNew(int seed, PgOsdMapView before, PgOsdMapView after) {
         return before.actingPrimary() != after.actingPrimary()
                 || before.upPrimary() != after.upPrimary()
                 || !before.acting().equals(after.acting())
@@ -39,7 +39,7 @@ public final class PeeringIntervals {
     }
 
     /** Returns the past intervals with the interval appended that ended with the OSD map {@code last}. */
-    static PastIntervals extend(PastIntervals past, PgHistory history, PeeringMap last, int nextEpoch) {
+    static PastIntervals extend(PastIntervals past, PgHistory history, PgOsdMapView last, int nextEpoch) {
         int first = history.sameIntervalSince();
         int end = nextEpoch - 1;
         TreeSet<PgShard> acting = last.shards(last.acting());
@@ -52,7 +52,7 @@ public final class PeeringIntervals {
         return new PastIntervals(past.isEmpty() ? first : past.first(), end, all, intervals);
     }
 
-    private static boolean maybeWentReadWrite(PgHistory history, PeeringMap last, int acting, int first, int end) {
+    private static boolean maybeWentReadWrite(PgHistory history, PgOsdMapView last, int acting, int first, int end) {
         int primary = last.actingPrimary();
         if (acting == 0 || primary < 0 || acting < last.minSize()) {
             return false;

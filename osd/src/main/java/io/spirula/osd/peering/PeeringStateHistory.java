@@ -13,7 +13,7 @@ import java.util.Map;
 final class PeeringStateHistory {
     private static final int REMEMBERED_TRANSITIONS = 64;
 
-    private final ArrayDeque<PgPeering.Transition> transitions = new ArrayDeque<>();
+    private final ArrayDeque<PgPeering.PastStateTransition> transitions = new ArrayDeque<>();
     /** The entry time of each current state by name, from the outermost state to the innermost. */
     private final LinkedHashMap<String, Instant> entered = new LinkedHashMap<>();
 
@@ -21,7 +21,7 @@ final class PeeringStateHistory {
         if (from.cephName().equals(to.cephName())) {
             return;
         }
-        transitions.addLast(new PgPeering.Transition(epoch, from.cephName(), to.cephName(), now));
+        transitions.addLast(new PgPeering.PastStateTransition(epoch, from.cephName(), to.cephName(), now));
         if (transitions.size() > REMEMBERED_TRANSITIONS) {
             transitions.removeFirst();
         }
@@ -43,7 +43,7 @@ final class PeeringStateHistory {
         return entered.getOrDefault(name, Instant.EPOCH);
     }
 
-    List<PgPeering.Transition> transitions() {
+    List<PgPeering.PastStateTransition> transitions() {
         return List.copyOf(transitions);
     }
 }

@@ -49,7 +49,7 @@ final class PgActivation {
 
     PeeringState asPrimary() {
         if (core.isWriteable()) {
-            core.info(PgInfos.withStarted(core.info, core.map.epoch(), core.interval()));
+            core.info(PgInfoUpdates.withStarted(core.info, core.map.epoch(), core.interval()));
         }
         core.updateInfoFromLog();
         core.lease.activate(
@@ -62,7 +62,7 @@ final class PgActivation {
             core.unfound.begin();
         }
         core.out.whenDurable().add(new PeeringEvent.ActivateCommitted(core.map.epoch()));
-        core.out.notice(PeeringEffects.Notice.STATS);
+        core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         return new PeeringState.Activating(Set.of());
     }
 
@@ -84,8 +84,8 @@ final class PgActivation {
             if (theirs.lastBackfill().max()) { // The statistics of an incomplete copy are its primary's.
                 core.bytesBeforeBackfill.put(peer, theirs.stats().stats().get(Counter.BYTES));
             }
-            theirs = PgInfos.withBackfill(core.info, ObjectId.MIN);
-            shared = PgInfos.withLogTail(theirs, sent.tail());
+            theirs = PgInfoUpdates.withBackfill(core.info, ObjectId.MIN);
+            shared = PgInfoUpdates.withLogTail(theirs, sent.tail());
             theirMissing = new MissingSet(null);
             core.peerMissing.put(peer, theirMissing);
         } else {
@@ -102,7 +102,7 @@ final class PgActivation {
 
     private PgInfo upToDate(PgInfo theirs, MissingSet theirMissing) {
         EVersion complete = theirMissing.isEmpty() ? core.info.lastUpdate() : theirs.lastComplete();
-        return PgInfos.withUpdate(theirs, core.info.lastUpdate(), complete, core.info.lastUserVersion());
+        return PgInfoUpdates.withUpdate(theirs, core.info.lastUpdate(), complete, core.info.lastUserVersion());
     }
 
     /**
@@ -121,7 +121,7 @@ final class PgActivation {
             core.merge().replace(message.log());
             PgInfo fresh =
                     theirs.toBuilder().pg(core.pg).history(core.info.history()).build();
-            core.info(PgInfos.withStarted(fresh, core.info.lastEpochStarted(), core.info.lastIntervalStarted()));
+            core.info(PgInfoUpdates.withStarted(fresh, core.info.lastEpochStarted(), core.info.lastIntervalStarted()));
             core.updateInfoFromLog(theirs.lastUserVersion());
         } else {
             core.mergeLog(theirs, message.log());
@@ -146,7 +146,7 @@ final class PgActivation {
         core.sendNotify = false;
         boolean acting = core.map.shards(core.map.acting()).contains(core.self);
         if (acting && core.info.lastEpochStarted() < epochStarted) {
-            core.info(PgInfos.withStarted(core.info, epochStarted, core.interval()));
+            core.info(PgInfoUpdates.withStarted(core.info, epochStarted, core.interval()));
         }
         core.out.whenDurable().add(new PeeringEvent.ActivateCommitted(core.map.epoch()));
         return new ReplicaState.RepNotRecovering();
@@ -174,7 +174,7 @@ final class PgActivation {
         }
         int started = Math.max(core.info.history().lastEpochStarted(), core.info.lastEpochStarted());
         PgHistory history = core.info.history().with(b -> b.started(started, core.interval()));
-        PgInfo activated = PgInfos.withHistory(core.info, history);
+        PgInfo activated = PgInfoUpdates.withHistory(core.info, history);
         PgLeaseAck ack = grantedLease == null ? null : new PgLeaseAck(grantedLease.readableUntilUpperBound());
         core.out.send(core.primary(), core.infoMessage(core.primary(), core.infoForPeer(activated), null, ack));
     }
@@ -209,8 +209,9 @@ final class PgActivation {
         }
         core.history(h -> h.started(core.info.lastEpochStarted(), core.info.lastIntervalStarted()));
         core.otherParticipants().forEach(core::shareInfo);
-        core.out.notice(core.isServing() ? PeeringEffects.Notice.ACTIVE : PeeringEffects.Notice.PEERED);
-        core.out.notice(PeeringEffects.Notice.STATS);
+        core.out.notice(
+                core.isServing() ? PeeringEffects.PgComponentNotice.ACTIVE : PeeringEffects.PgComponentNotice.PEERED);
+        core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         return recovery.begin();
     }
 
@@ -219,7 +220,7 @@ final class PgActivation {
      * next state.
      */
     PeeringState searched(PeeringState.Active state) {
-        core.out.notice(PeeringEffects.Notice.STATS);
+        core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         return state instanceof RecoveryState s ? recovery.on(s, new RecoveryEvent.DoRecovery()) : state;
     }
 
@@ -229,7 +230,7 @@ final class PgActivation {
      */
     PeeringState recovered() {
         core.updateInfoFromLog();
-        core.out.notice(PeeringEffects.Notice.STATS);
+        core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         if (!core.map.acting().equals(core.map.up())) {
             ActingSetChoice choice = core.choose();
             if (choice != null && !choice.want().equals(core.map.acting())) {
@@ -244,7 +245,7 @@ final class PgActivation {
             }
             core.history(h -> h.clean(core.map.epoch(), core.interval()));
             core.past(PastIntervals.EMPTY);
-            core.out.notice(PeeringEffects.Notice.CLEAN);
+            core.out.notice(PeeringEffects.PgComponentNotice.CLEAN);
             core.purgeStrays();
         }
         core.otherParticipants().forEach(core::shareInfo);

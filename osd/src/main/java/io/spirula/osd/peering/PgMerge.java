@@ -54,9 +54,9 @@ record PgMerge(PgPeeringData target, PgMergeMeta meta, int pgNum, Transaction tr
                 target.meta.collection(), PgSplitMerge.bits(target.pg.pg().seed(), pgNum), merged));
         target.missing.clear();
         target.log.mergeFrom(logs, lastUpdate);
-        PgInfo info = PgInfos.withUpdate(target.info, lastUpdate, lastUpdate, userVersion);
-        info = PgInfos.withStats(PgInfos.withLogTail(info, lastUpdate), stats);
-        target.info(complete ? info : PgInfos.withBackfill(info, ObjectId.MIN));
+        PgInfo info = PgInfoUpdates.withUpdate(target.info, lastUpdate, lastUpdate, userVersion);
+        info = PgInfoUpdates.withStats(PgInfoUpdates.withLogTail(info, lastUpdate), stats);
+        target.info(complete ? info : PgInfoUpdates.withBackfill(info, ObjectId.MIN));
         if (target.info.doesNotExist() && !sources.isEmpty()) {
             adopt(sources.getFirst().info.history());
         }
@@ -100,7 +100,8 @@ record PgMerge(PgPeeringData target, PgMergeMeta meta, int pgNum, Transaction tr
             b.started(meta.lastEpochStarted(), source.lastIntervalStarted());
             b.clean(meta.lastEpochClean(), source.lastIntervalClean());
         });
-        target.info(PgInfos.withHistory(
-                PgInfos.withStarted(target.info, meta.lastEpochStarted(), target.info.lastIntervalStarted()), history));
+        target.info(PgInfoUpdates.withHistory(
+                PgInfoUpdates.withStarted(target.info, meta.lastEpochStarted(), target.info.lastIntervalStarted()),
+                history));
     }
 }

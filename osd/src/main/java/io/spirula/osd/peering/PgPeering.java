@@ -30,7 +30,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.pglog.PgLog;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -56,21 +56,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PgPeering {
     /** A past change of the PG's peering state. */
-    public record Transition(int epoch, String from, String to, Instant at) {}
+    public record PastStateTransition(int epoch, String from, String to, Instant at) {}
 
     /**
      * The stored state of a PG.
      *
      * @param epoch the epoch of the OSD map with which peering continues
      */
-    public record StoredInfo(PgInfo info, PastIntervals past, int epoch) {}
+    public record StoredPgState(PgInfo info, PastIntervals past, int epoch) {}
 
     /**
      * The clock and the options that a PG's peering uses. The settings may change.
      *
      * @param readLease how long a primary may serve without hearing from its replicas
      */
-    public record Env(
+    public record PeeringEnvironment(
             Supplier<PgLog.Limits> limits,
             Clock clock,
             Supplier<Duration> readLease,
@@ -79,7 +79,7 @@ public final class PgPeering {
     private final PgPeeringData core;
     private final PgActivation activation;
     private final PrimaryPeering primary;
-    private final PgMembers members;
+    private final PgPeeringView members;
     private final PeeringStateHistory times = new PeeringStateHistory();
     private PeeringState state = new PeeringState.Initial();
 
@@ -87,11 +87,12 @@ public final class PgPeering {
         this.core = core;
         activation = new PgActivation(core);
         primary = new PrimaryPeering(core, activation);
-        members = new PgMembers(core);
+        members = new PgPeeringView(core);
     }
 
     /**
-     * Creates a PG that is new on this OSD. {@code transaction} creates its collection and its {@link PgMeta} object.
+     * Creates a PG that is new on this OSD. {@code transaction} creates its collection and its {@link PgMetaObject}
+     * object.
      *
      * @param history the history of a new PG, or the one in the message that made this OSD create the PG; if it has no
      *     intervals, they begin at {@code map}'s epoch
@@ -101,13 +102,14 @@ public final class PgPeering {
             ShardPgId pg,
             PgHistory history,
             PastIntervals past,
-            PeeringMap map,
-            Env env,
+            PgOsdMapView map,
+            PeeringEnvironment env,
             Transaction transaction) {
         PgHistory started = history.sameIntervalSince() == 0
-                ? PgInfos.withIntervals(history, map.epoch(), map.epoch(), map.epoch())
+                ? PgInfoUpdates.withIntervals(history, map.epoch(), map.epoch(), map.epoch())
                 : history;
-        PgInfo info = PgInfos.withHistory(PgInfos.created(pg, history.scrub().lastScrubStamp()), started);
+        PgInfo info = PgInfoUpdates.withHistory(
+                PgInfoUpdates.created(pg, history.scrub().lastScrubStamp()), started);
         PgPeeringData core = new PgPeeringData(self, info, past, map, env);
         int bits = PgSplitMerge.bits(pg.pg().seed(), map.pgNum());
         transaction.add(new Transaction.CreateCollection(core.meta.collection(), bits));
@@ -125,7 +127,7 @@ public final class PgPeering {
      * @param maps each child's view of the new map, by the child's seed
      * @param transaction must be committed atomically with the transaction that advances the PG to the new map
      */
-    public List<PgPeering> split(PeeringMap before, SortedMap<Integer, PeeringMap> maps, Transaction transaction) {
+    public List<PgPeering> split(PgOsdMapView before, SortedMap<Integer, PgOsdMapView> maps, Transaction transaction) {
         PgSplit split = new PgSplit(core, before, maps.size(), transaction);
         List<PgPeering> children = new ArrayList<>();
         maps.forEach((seed, map) -> children.add(new PgPeering(split.child(seed, map))));
@@ -153,8 +155,8 @@ public final class PgPeering {
      * @throws StoreException if the info is lost or unreadable
      * @throws io.spirula.common.encoding.MalformedInput if it cannot be decoded
      */
-    public static StoredInfo stored(ObjectStore store, ShardPgId pg) {
-        PgMeta meta = new PgMeta(pg);
+    public static StoredPgState stored(ObjectStore store, ShardPgId pg) {
+        PgMetaObject meta = new PgMetaObject(pg);
         SortedMap<Bytes, Bytes> values = store.omapValues(
                 meta.collection(),
                 meta.object(),
@@ -166,12 +168,13 @@ public final class PgPeering {
         Bytes full = values.getOrDefault(PgPeeringData.INFO_KEY, Bytes.EMPTY);
         Bytes past = values.getOrDefault(PgPeeringData.PAST_KEY, Bytes.EMPTY);
         Bytes epoch = values.getOrDefault(PgPeeringData.EPOCH_KEY, Bytes.EMPTY);
-        return new StoredInfo(
+        return new StoredPgState(
                 PgInfo.CODEC.fromBytes(full), PastIntervals.CODEC.fromBytes(past), new Decoder(epoch).i32());
     }
 
     /** Loads a PG from the store. Peering continues with the OSD map of {@code stored.epoch()}. */
-    public static PgPeering load(PgShard self, ObjectStore store, StoredInfo stored, PeeringMap map, Env env) {
+    public static PgPeering load(
+            PgShard self, ObjectStore store, StoredPgState stored, PgOsdMapView map, PeeringEnvironment env) {
         PgPeeringData core = new PgPeeringData(self, stored.info(), stored.past(), map, env);
         core.info = current(stored.info(), core.log, core.missing, store);
         core.lease.restarted();
@@ -184,7 +187,7 @@ public final class PgPeering {
      * @throws io.spirula.common.encoding.MalformedInput if the info or the log cannot be decoded
      */
     public static PgInfo info(ObjectStore store, ShardPgId pg) {
-        PgMeta meta = new PgMeta(pg);
+        PgMetaObject meta = new PgMetaObject(pg);
         return current(
                 stored(store, pg).info(), new PgLog(meta, () -> PgLog.Limits.DEFAULT), new MissingSet(meta), store);
     }
@@ -192,13 +195,14 @@ public final class PgPeering {
     /** Loads the log and the missing set, and returns the info as of the newest write. */
     private static PgInfo current(PgInfo stored, PgLog log, MissingSet missing, ObjectStore store) {
         PgFastInfo newest = log.load(store, stored.lastUpdate(), missing);
-        PgInfo info = PgInfos.withLogTail(stored, log.tail());
+        PgInfo info = PgInfoUpdates.withLogTail(stored, log.tail());
         if (newest == null) {
             return info;
         }
         EVersion complete = missing.isEmpty() ? log.head() : stored.lastComplete();
-        return PgInfos.withStats(
-                PgInfos.withUpdate(info, log.head(), complete, newest.lastUserVersion()), newest.into(stored.stats()));
+        return PgInfoUpdates.withStats(
+                PgInfoUpdates.withUpdate(info, log.head(), complete, newest.lastUserVersion()),
+                newest.into(stored.stats()));
     }
 
     /** Returns the reply to a query about a PG that this OSD does not have. */
@@ -217,7 +221,7 @@ public final class PgPeering {
     }
 
     /** Returns the PG's log, peers and missing sets, for the data path and for recovery. */
-    public PgMembers members() {
+    public PgPeeringView members() {
         return members;
     }
 
@@ -225,7 +229,7 @@ public final class PgPeering {
         return new PgStatsReporter(core, state);
     }
 
-    public PeeringMap map() {
+    public PgOsdMapView map() {
         return core.map;
     }
 
@@ -245,7 +249,7 @@ public final class PgPeering {
     }
 
     /** Returns the PG's latest peering state transitions, oldest first. */
-    public List<Transition> transitions() {
+    public List<PastStateTransition> transitions() {
         return times.transitions();
     }
 
@@ -291,7 +295,7 @@ public final class PgPeering {
                 if (from.osd() == core.map.actingPrimary()
                         && state instanceof PeeringState.Stray
                         && core.isStray(core.self)) {
-                    core.out.notice(PeeringEffects.Notice.REMOVE);
+                    core.out.notice(PeeringEffects.PgComponentNotice.REMOVE);
                 }
                 yield state;
             }
@@ -303,7 +307,7 @@ public final class PgPeering {
         };
     }
 
-    private PeeringState initialize(PeeringMap map) {
+    private PeeringState initialize(PgOsdMapView map) {
         if (!(state instanceof PeeringState.Initial)) {
             throw new IllegalStateException(core.pg + " is initialized already");
         }
@@ -313,8 +317,8 @@ public final class PgPeering {
         return new PeeringState.Reset();
     }
 
-    private PeeringState advance(PeeringMap next) {
-        PeeringMap last = core.map;
+    private PeeringState advance(PgOsdMapView next) {
+        PgOsdMapView last = core.map;
         if (next.isPoolFull() && !last.isPoolFull()) {
             core.history(h -> h.lastEpochMarkedFull = next.epoch());
         }
@@ -322,24 +326,24 @@ public final class PgPeering {
             core.map = next;
             core.forgetDownPeers();
             if (core.lease.mapped(next)) {
-                core.out.notice(PeeringEffects.Notice.READABLE);
+                core.out.notice(PeeringEffects.PgComponentNotice.READABLE);
             }
             return state instanceof PeeringState.Peering s ? reset(primary.mapped(s)) : state;
         }
         PgHistory history = core.info.history();
         core.past(PeeringIntervals.extend(core.past, history, last, next.epoch()));
-        PgHistory begun = PgInfos.withIntervals(
+        PgHistory begun = PgInfoUpdates.withIntervals(
                 history,
                 next.epoch(),
                 last.up().equals(next.up()) ? history.sameUpSince() : next.epoch(),
                 last.primary().equals(next.primary()) ? history.samePrimarySince() : next.epoch());
         boolean splits = PgSplitMerge.splits(core.pg.pg().seed(), last.pgNum(), next.pgNum());
-        core.info(PgInfos.withHistory(
-                PgInfos.withStats(core.info, PgStatsReporter.withMapping(core.info.stats(), next)),
+        core.info(PgInfoUpdates.withHistory(
+                PgInfoUpdates.withStats(core.info, PgStatsReporter.withMapping(core.info.stats(), next)),
                 splits ? begun.with(b -> b.lastEpochSplit = next.epoch()) : begun));
         core.map = next;
         core.sendNotify = !core.isPrimary();
-        core.out.notice(PeeringEffects.Notice.INTERVAL_CHANGED);
+        core.out.notice(PeeringEffects.PgComponentNotice.INTERVAL_CHANGED);
         return reset(new PeeringState.Reset());
     }
 
@@ -348,7 +352,7 @@ public final class PgPeering {
             core.lastPeeringReset = core.map.epoch();
             core.lease.reset();
             core.forgetPeers();
-            core.out.notice(PeeringEffects.Notice.STATS);
+            core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         }
         return next;
     }
@@ -425,7 +429,7 @@ public final class PgPeering {
             boolean before = isReadable();
             change.run();
             if (!before && isReadable()) {
-                core.out.notice(PeeringEffects.Notice.READABLE);
+                core.out.notice(PeeringEffects.PgComponentNotice.READABLE);
             }
         }
         return state;
@@ -440,7 +444,7 @@ public final class PgPeering {
 
     private PeeringState readable() {
         if (isReadable()) {
-            core.out.notice(PeeringEffects.Notice.READABLE);
+            core.out.notice(PeeringEffects.PgComponentNotice.READABLE);
         }
         return state instanceof PeeringState.Active s ? goClean(s) : state;
     }

@@ -27,7 +27,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.pglog.PgLogMerge;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import java.util.List;
@@ -53,13 +53,13 @@ final class PgPeeringData {
 
     final PgShard self;
     final ShardPgId pg;
-    final PgMeta meta;
+    final PgMetaObject meta;
     final PgLog log;
     final MissingSet missing;
-    final PgPeering.Env env;
+    final PgPeering.PeeringEnvironment env;
     PgInfo info;
     PastIntervals past;
-    PeeringMap map;
+    PgOsdMapView map;
     /** The epoch of the last reset. Messages from before it belong to an earlier interval. Ceph: last_peering_reset. */
     int lastPeeringReset;
 
@@ -117,11 +117,11 @@ final class PgPeeringData {
     private int notedEpoch;
 
     /** Creates a PG's peering data with an empty log and no missing objects. */
-    PgPeeringData(PgShard self, PgInfo info, PastIntervals past, PeeringMap map, PgPeering.Env env) {
+    PgPeeringData(PgShard self, PgInfo info, PastIntervals past, PgOsdMapView map, PgPeering.PeeringEnvironment env) {
 
         this.self = self;
         this.pg = info.pg();
-        this.meta = new PgMeta(pg);
+        this.meta = new PgMetaObject(pg);
         this.log = new PgLog(meta, env.limits());
         this.missing = new MissingSet(meta);
         this.info = info;
@@ -168,7 +168,7 @@ final class PgPeeringData {
     }
 
     void sendNotify(PgShard to, int queryEpoch) {
-        PgInfo mine = PgInfos.withMissing(info, missing.size());
+        PgInfo mine = PgInfoUpdates.withMissing(info, missing.size());
         PgNotify notify = new PgNotify(queryEpoch, map.epoch(), infoForPeer(mine), to.shard(), self.shard(), past);
         out.send(to, new OsdPgNotify2(at(to), notify));
     }
@@ -215,7 +215,7 @@ final class PgPeeringData {
     }
 
     void history(Consumer<PgHistory.Builder> change) {
-        info(PgInfos.withHistory(info, info.history().with(change)));
+        info(PgInfoUpdates.withHistory(info, info.history().with(change)));
     }
 
     /** Returns the first epoch of the current interval (same_interval_since). */
@@ -244,9 +244,9 @@ final class PgPeeringData {
      */
     void updateHistory(PgHistory other, int activated) {
         lease.mergePeerBound(other.priorReadableUntilUpperBound(), activated, lastActivated(info));
-        PgHistory merged = PgInfos.merge(info.history(), other);
+        PgHistory merged = PgInfoUpdates.merge(info.history(), other);
         if (!merged.equals(info.history())) {
-            info(PgInfos.withHistory(info, merged));
+            info(PgInfoUpdates.withHistory(info, merged));
             if (merged.lastEpochClean() >= merged.sameIntervalSince()) {
                 past(PastIntervals.EMPTY);
             }
@@ -267,13 +267,13 @@ final class PgPeeringData {
             stats = stats.with(counter, theirs.get(counter));
         }
         if (!stats.equals(info.stats().stats())) {
-            info(PgInfos.withCounters(info, stats));
+            info(PgInfoUpdates.withCounters(info, stats));
         }
     }
 
     /** Records the PG's last stats report in its info. It is persisted with the next write or change of the info. */
     void reported(LastPgStatsReport report) {
-        info = PgInfos.withStats(info, report.into(info.stats()));
+        info = PgInfoUpdates.withStats(info, report.into(info.stats()));
     }
 
     /**
@@ -289,7 +289,7 @@ final class PgPeeringData {
 
     private void takeStats(PgStats theirs) {
         LastPgStatsReport mine = LastPgStatsReport.of(info.stats());
-        info(PgInfos.withStats(info, theirs));
+        info(PgInfoUpdates.withStats(info, theirs));
         if (mine.isNewerThan(LastPgStatsReport.of(theirs))) {
             reported(mine);
         }
@@ -316,11 +316,12 @@ final class PgPeeringData {
                 complete = entry.version();
             }
         }
-        info(PgInfos.withLogTail(PgInfos.withUpdate(info, log.head(), complete, lastUserVersion), log.tail()));
+        info(PgInfoUpdates.withLogTail(
+                PgInfoUpdates.withUpdate(info, log.head(), complete, lastUserVersion), log.tail()));
     }
 
     PgLogMerge merge() {
-        return new PgLogMerge(log, missing, info.lastBackfill(), new PgLogMerge.ObjectHandler() {
+        return new PgLogMerge(log, missing, info.lastBackfill(), new PgLogMerge.MergeEffectHandler() {
             @Override
             public void remove(ObjectId object) {
                 out.transaction().add(meta.collection(), new ObjectChange.Remove(object));
@@ -395,7 +396,7 @@ final class PgPeeringData {
         meta.writeTo(transaction);
     }
 
-    static void putInfo(PgMeta meta, PgInfo info, PastIntervals past, int epoch) {
+    static void putInfo(PgMetaObject meta, PgInfo info, PastIntervals past, int epoch) {
         meta.put(INFO_KEY, PgInfo.CODEC.toBytes(info));
         meta.put(PAST_KEY, PastIntervals.CODEC.toBytes(past));
         meta.put(EPOCH_KEY, new Encoder(4).u32(epoch).toBytes());
@@ -497,9 +498,9 @@ final class PgPeeringData {
     /** Returns the PG infos of this OSD and all known peers, each with its number of missing objects. */
     SortedMap<PgShard, PgInfo> allInfos() {
         TreeMap<PgShard, PgInfo> all = new TreeMap<>(peerInfo);
-        all.put(self, infoForPeer(PgInfos.withMissing(info, missing.size())));
-        peerMissing.forEach(
-                (peer, theirs) -> all.computeIfPresent(peer, (p, told) -> PgInfos.withMissing(told, theirs.size())));
+        all.put(self, infoForPeer(PgInfoUpdates.withMissing(info, missing.size())));
+        peerMissing.forEach((peer, theirs) ->
+                all.computeIfPresent(peer, (p, told) -> PgInfoUpdates.withMissing(told, theirs.size())));
         return all;
     }
 

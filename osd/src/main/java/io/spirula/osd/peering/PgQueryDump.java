@@ -38,7 +38,7 @@ record PgQueryDump(PgPeeringData core, PeeringState state, PeeringStateHistory t
         if (!core.participants.isEmpty()) {
             json.put("acting_recovery_backfill", PgDump.shards(core.participants));
         }
-        json.put("info", PgDump.info(PgInfos.withStats(core.info, stats)));
+        json.put("info", PgDump.info(PgInfoUpdates.withStats(core.info, stats)));
         json.put(
                 "peer_info",
                 Json.list(

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  */
 final class PgSplit {
     private final PgPeeringData parent;
-    private final PeeringMap before;
+    private final PgOsdMapView before;
     private final ObjectStats share;
     private final Transaction transaction;
 
@@ -31,7 +31,7 @@ final class PgSplit {
      * @param before the previous OSD map
      * @param children the number of child PGs
      */
-    PgSplit(PgPeeringData parent, PeeringMap before, int children, Transaction transaction) {
+    PgSplit(PgPeeringData parent, PgOsdMapView before, int children, Transaction transaction) {
         this.parent = parent;
         this.before = before;
         this.share = parent.info.stats().stats().share(children + 1);
@@ -46,12 +46,13 @@ final class PgSplit {
      * Moves the child with this seed out of the parent and returns it. Must be called in the order of the seeds,
      * because some children are split from other children.
      */
-    PgPeeringData child(int seed, PeeringMap map) {
+    PgPeeringData child(int seed, PgOsdMapView map) {
         PgStats stats = parent.info.stats();
-        parent.info(PgInfos.withStats(parent.info, estimate(stats, stats.stats().minus(share))));
+        parent.info(PgInfoUpdates.withStats(
+                parent.info, estimate(stats, stats.stats().minus(share))));
         if (parent.info.isIncomplete()) {
             // Backfill copies an incomplete PG from the first object on, whatever is stored here.
-            parent.info(PgInfos.withBackfill(parent.info, ObjectId.MIN));
+            parent.info(PgInfoUpdates.withBackfill(parent.info, ObjectId.MIN));
         }
         PgPeeringData child = new PgPeeringData(parent.self, info(id(seed), map), parent.past, map, parent.env);
         CollectionId collection = child.meta.collection();
@@ -80,7 +81,7 @@ final class PgSplit {
         parent.persist(transaction);
     }
 
-    private PgInfo info(ShardPgId id, PeeringMap map) {
+    private PgInfo info(ShardPgId id, PgOsdMapView map) {
         PgHistory h = parent.info.history();
         int epoch = map.epoch();
         boolean sameUp = before.up().equals(map.up());

@@ -5,7 +5,7 @@ import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgMissing;
-import io.spirula.common.pg.PgScrubTrimStats;
+import io.spirula.common.pg.PgScrubAndSnapTrimStats;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
@@ -138,11 +138,11 @@ public final class PgStatsReporter {
                 mine.purgedSnaps(),
                 complete(),
                 locations(),
-                PgScrubTrimStats.NONE.withLogDups(core.log.dupCount()));
+                PgScrubAndSnapTrimStats.NONE.withLogDups(core.log.dupCount()));
     }
 
-    private static PgStats.Mapping mapping(PeeringMap map, int since) {
-        return new PgStats.Mapping(map.up(), map.upPrimary(), map.acting(), map.actingPrimary(), since);
+    private static PgStats.UpActingMapping mapping(PgOsdMapView map, int since) {
+        return new PgStats.UpActingMapping(map.up(), map.upPrimary(), map.acting(), map.actingPrimary(), since);
     }
 
     private boolean isLackingSomething() {
@@ -235,7 +235,7 @@ public final class PgStatsReporter {
     }
 
     /** Returns the statistics with the PG's up and acting sets from {@code map}. */
-    static PgStats withMapping(PgStats s, PeeringMap map) {
+    static PgStats withMapping(PgStats s, PgOsdMapView map) {
         return s.with(b -> b.mapping = mapping(map, map.epoch()));
     }
 }

@@ -13,7 +13,7 @@ import io.spirula.common.pg.PgQuery;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.layout.Redundancy;
+import io.spirula.osd.layout.RedundancyScheme;
 import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PgLogMerge;
@@ -171,7 +171,7 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
      * Returns false, without any effect, if an acknowledged write may be known only to OSDs that are down.
      */
     private boolean adopt(PriorSet prior, PgInfo authority, PgLogSlice log) {
-        Redundancy redundancy = core.map.redundancy();
+        RedundancyScheme redundancy = core.map.redundancy();
         if (redundancy.isReplicated()) {
             core.mergeLog(authority, log);
             return true;
@@ -244,7 +244,7 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
             return new PeeringState.Down(waitingForAll(prior));
         }
         if (theirs.lastEpochStarted() > core.info.lastEpochStarted()) {
-            core.info(PgInfos.withStarted(core.info, theirs.lastEpochStarted(), theirs.lastIntervalStarted()));
+            core.info(PgInfoUpdates.withStarted(core.info, theirs.lastEpochStarted(), theirs.lastIntervalStarted()));
         }
         core.updateHistory(theirs.history());
         if (message.log().head().equals(core.log.head())) { // otherwise it has writes to undo
@@ -294,10 +294,10 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
                     theirMissing,
                     theirs.lastBackfill(),
                     core.map.redundancy().isReplicated()
-                            ? PgLogMerge.ObjectHandler.OF_PEER
-                            : PgLogMerge.ObjectHandler.OF_PEER_WITH_ROLLBACK);
+                            ? PgLogMerge.MergeEffectHandler.OF_PEER
+                            : PgLogMerge.MergeEffectHandler.OF_PEER_WITH_ROLLBACK);
             if (common.compareTo(theirs.lastUpdate()) < 0) {
-                theirs = PgInfos.withUpdate(theirs, common, theirs.lastComplete(), theirs.lastUserVersion());
+                theirs = PgInfoUpdates.withUpdate(theirs, common, theirs.lastComplete(), theirs.lastUserVersion());
                 if (!core.map.redundancy().isReplicated() && !core.participants.contains(from)) {
                     // Members undo their divergent writes when they are activated. Others are told here, because their
                     // shards may be needed.
@@ -332,7 +332,7 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
             }
         }
         PgLogSlice sent = EcCommonLogHead.upTo(later, skipped.getLast().version());
-        PgInfo after = PgInfos.withUpdate(theirs, sent.head(), theirs.lastComplete(), theirs.lastUserVersion());
+        PgInfo after = PgInfoUpdates.withUpdate(theirs, sent.head(), theirs.lastComplete(), theirs.lastUserVersion());
         int epoch = core.map.epoch();
         OsdPgLog message = new OsdPgLog(
                 epoch, after, sent, PgMissing.EMPTY, epoch, PastIntervals.EMPTY, to.shard(), core.self.shard(), null);
@@ -398,7 +398,7 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
         return switch (state) {
             case PeeringState.GetLog s -> !core.map.isUp(s.authority().osd());
             case PeeringState.WaitActingChange s ->
-                s.want().stream().anyMatch(osd -> osd != PeeringMap.NONE && !core.map.isUp(osd));
+                s.want().stream().anyMatch(osd -> osd != PgOsdMapView.NONE && !core.map.isUp(osd));
             case PeeringState.GetMissing s -> s.awaited().stream().anyMatch(peer -> !core.map.isUp(peer.osd()));
             default -> false;
         };

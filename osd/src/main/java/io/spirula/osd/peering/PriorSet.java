@@ -21,7 +21,7 @@ import java.util.TreeSet;
 public record PriorSet(
         SortedSet<PgShard> probe, SortedSet<Integer> down, boolean pgDown, SortedMap<Integer, Integer> blockedBy) {
 
-    static PriorSet of(PeeringMap map, PastIntervals past, int lastEpochStarted) {
+    static PriorSet of(PgOsdMapView map, PastIntervals past, int lastEpochStarted) {
         TreeSet<PgShard> probe = map.shards(map.acting());
         probe.addAll(map.shards(map.up()));
         TreeSet<Integer> down = new TreeSet<>();
@@ -64,7 +64,7 @@ public record PriorSet(
      * Returns a copy of this prior set that is blocked by every down OSD, except those marked lost after epoch
      * {@code since}.
      */
-    PriorSet waitingForAll(PeeringMap map, int since) {
+    PriorSet waitingForAll(PgOsdMapView map, int since) {
         TreeMap<Integer, Integer> mayReturn = new TreeMap<>();
         for (int osd : down) {
             if (map.exists(osd) && map.lostAt(osd) <= since) {
@@ -78,7 +78,7 @@ public record PriorSet(
      * Returns whether a new OSD map invalidates this prior set, because one of its OSDs went down, came up, was removed
      * or was marked lost.
      */
-    boolean isAffectedBy(PeeringMap map) {
+    boolean isAffectedBy(PgOsdMapView map) {
         return probe.stream().anyMatch(shard -> !map.isUp(shard.osd()))
                 || down.stream().anyMatch(osd -> map.isUp(osd) || !map.exists(osd) && blockedBy.containsKey(osd))
                 || blockedBy.entrySet().stream().anyMatch(e -> map.lostAt(e.getKey()) != e.getValue());

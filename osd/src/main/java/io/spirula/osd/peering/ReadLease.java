@@ -131,7 +131,7 @@ final class ReadLease {
      * hold the lease is now dead or up again. The wait never ends during peering, because an OSD that is up and has not
      * answered yet may still be serving.
      */
-    boolean mapped(PeeringMap map) {
+    boolean mapped(PgOsdMapView map) {
         priorServing.removeIf(osd -> map.isUp(osd) || map.isDead(osd));
         if (activated && priorServing.isEmpty() && isWaiting()) {
             priorUntil = 0;
@@ -151,7 +151,7 @@ final class ReadLease {
      * @param notHeard the OSDs of past intervals that are down and could not be queried
      * @param replicas the OSDs that must acknowledge the lease
      */
-    void activate(SortedSet<Integer> notHeard, PeeringMap map, Iterable<Integer> replicas) {
+    void activate(SortedSet<Integer> notHeard, PgOsdMapView map, Iterable<Integer> replicas) {
         activated = true;
         priorUntil = Math.min(priorUntil, now() + interval.get().toNanos());
         priorServing.addAll(notHeard);

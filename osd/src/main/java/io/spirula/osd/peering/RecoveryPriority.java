@@ -21,7 +21,7 @@ final class RecoveryPriority {
      * @param whole the number of OSDs that miss no object
      * @param degraded whether some object has fewer copies than it should
      */
-    static int recovery(PeeringMap map, int whole, boolean degraded, boolean forced) {
+    static int recovery(PgOsdMapView map, int whole, boolean degraded, boolean forced) {
         if (forced) {
             return RECOVERY_FORCED;
         }
@@ -35,7 +35,7 @@ final class RecoveryPriority {
      *
      * @param acting the number of OSDs in the acting set
      */
-    static int backfill(PeeringMap map, int acting, boolean degraded, boolean forced) {
+    static int backfill(PgOsdMapView map, int acting, boolean degraded, boolean forced) {
         if (forced) {
             return BACKFILL_FORCED;
         }
@@ -51,7 +51,7 @@ final class RecoveryPriority {
     }
 
     /** Adds the pool's recovery_priority to a priority, and clamps the sum to the given range. */
-    private static int within(int priority, PeeringMap map, int least, int most) {
+    private static int within(int priority, PgOsdMapView map, int least, int most) {
         return Math.clamp(priority + map.recoveryPriority(), least, most);
     }
 }

@@ -21,7 +21,7 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
 
     /** Requests a reservation for recovery or backfill if an active PG needs either, and returns the next state. */
     PeeringState begin() {
-        core.out.notice(PeeringEffects.Notice.STATS);
+        core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         if (core.needsRecovery()) {
             return beginRecovery();
         }
@@ -42,7 +42,7 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
             default -> state;
         };
         if (!next.equals(state)) {
-            core.out.notice(PeeringEffects.Notice.STATS);
+            core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         }
         return next;
     }
@@ -80,7 +80,8 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
             case RecoveryEvent.Unfound e -> pause(state, PauseReason.UNFOUND);
             case RecoveryEvent.TooFull _
             when state instanceof RecoveryState.Recovering -> {
-                core.out.reserve(new PeeringEffects.ReservationRequest.Retry(new RecoveryEvent.DoRecovery(), false));
+                core.out.reserve(
+                        new PeeringEffects.ReservationRequest.ScheduleRetry(new RecoveryEvent.DoRecovery(), false));
                 yield pause(state, PauseReason.TOOFULL);
             }
             case RecoveryEvent.LocalReserved e ->
@@ -98,7 +99,8 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
 
     private PeeringState beginRecovery() {
         if (core.participants.stream().anyMatch(p -> core.map.isFull(p.osd()))) {
-            core.out.reserve(new PeeringEffects.ReservationRequest.Retry(new RecoveryEvent.DoRecovery(), false));
+            core.out.reserve(
+                    new PeeringEffects.ReservationRequest.ScheduleRetry(new RecoveryEvent.DoRecovery(), false));
             return new RecoveryState.NotRecovering(PauseReason.TOOFULL);
         }
         core.out.reserve(new PeeringEffects.ReservationRequest.RequestLocal(recoveryPriority()));
@@ -156,7 +158,7 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
                 }
                 RecoveryEvent again =
                         message.backfill() ? new RecoveryEvent.RequestBackfill() : new RecoveryEvent.DoRecovery();
-                core.out.reserve(new PeeringEffects.ReservationRequest.Retry(again, message.backfill()));
+                core.out.reserve(new PeeringEffects.ReservationRequest.ScheduleRetry(again, message.backfill()));
                 yield pause(state, PauseReason.TOOFULL);
             }
             case REVOKE -> isAsked(state, from) && message.backfill() == isBackfill(state) ? beginAgain(state) : state;
@@ -232,7 +234,7 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
             core.out.reserve(new PeeringEffects.ReservationRequest.UpdateLocal(
                     isBackfill(state) ? backfillPriority() : recoveryPriority()));
         }
-        core.out.notice(PeeringEffects.Notice.STATS);
+        core.out.notice(PeeringEffects.PgComponentNotice.STATS);
         return state;
     }
 

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The messages that wait for an OSD map, in the order of their arrival. Clients and daemons have separate limits; when
- * one is exceeded, the sender that uses the most of it is {@linkplain PgHost#disconnect disconnected}. A message is
- * never dropped alone, but with its session and all other messages of that session: otherwise a replica could apply a
- * write without the one before. Ceph's queues have no limit.
+ * one is exceeded, the sender that uses the most of it is {@linkplain OsdServicesForPg#disconnect disconnected}. A
+ * message is never dropped alone, but with its session and all other messages of that session: otherwise a replica
+ * could apply a write without the one before. Ceph's queues have no limit.
  */
 final class MapWaitQueue {
     private static final Logger LOG = LoggerFactory.getLogger(MapWaitQueue.class);
@@ -49,12 +49,12 @@ final class MapWaitQueue {
         }
     }
 
-    private final PgHost host;
+    private final OsdServicesForPg host;
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
     private long clientMessages;
     private long daemonBytes;
 
-    MapWaitQueue(PgHost host) {
+    MapWaitQueue(OsdServicesForPg host) {
         this.host = host;
     }
 

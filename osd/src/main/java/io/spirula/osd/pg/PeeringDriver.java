@@ -8,10 +8,10 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PartialWriteCatchUp;
 import io.spirula.osd.peering.PeeringEffects;
 import io.spirula.osd.peering.PeeringEvent;
-import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PeeringMessage;
+import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.recovery.BackfillInterval;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
@@ -34,12 +34,12 @@ final class PeeringDriver {
     private static final Logger LOG = LoggerFactory.getLogger(PeeringDriver.class);
 
     private final PlacementGroup pg;
-    private final PgHost host;
+    private final OsdServicesForPg host;
     private final PgPeering peering;
     final PgReservations reservations;
     private boolean dismissed;
 
-    PeeringDriver(PlacementGroup pg, PgHost host, PgPeering peering) {
+    PeeringDriver(PlacementGroup pg, OsdServicesForPg host, PgPeering peering) {
         this.pg = pg;
         this.host = host;
         this.peering = peering;
@@ -48,7 +48,7 @@ final class PeeringDriver {
 
     /** Advances peering to the next OSD map. {@code more} adds further changes to the same transaction. */
     void advance(OsdMap map, Consumer<Transaction> more) {
-        handle(new PeeringEvent.AdvMap(PeeringMap.of(map, pg.id().pg())), more);
+        handle(new PeeringEvent.AdvMap(PgOsdMapView.of(map, pg.id().pg())), more);
     }
 
     /** Handles a peer's message, whose epoch is not newer than this OSD's map. */
@@ -72,8 +72,8 @@ final class PeeringDriver {
         if (!before.equals(after)) {
             LOG.debug("{} epoch {} {} -> {}", pg, pg.epoch(), before, after);
         }
-        dismissed |= effects.notices().contains(PeeringEffects.Notice.REMOVE);
-        if (effects.notices().contains(PeeringEffects.Notice.INTERVAL_CHANGED)) {
+        dismissed |= effects.notices().contains(PeeringEffects.PgComponentNotice.REMOVE);
+        if (effects.notices().contains(PeeringEffects.PgComponentNotice.INTERVAL_CHANGED)) {
             pg.intervalChanged();
         }
         Transaction transaction =
@@ -116,7 +116,7 @@ final class PeeringDriver {
         for (Transaction.Op op : transaction.ops()) {
             if (op instanceof Transaction.Change(CollectionId collection, ObjectChange change)
                     && collection.equals(pg.collection())
-                    && !change.object().equals(PgMeta.objectOf(pg.id()))) {
+                    && !change.object().equals(PgMetaObject.objectOf(pg.id()))) {
                 changes.add(change);
             }
         }

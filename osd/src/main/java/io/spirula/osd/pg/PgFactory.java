@@ -8,21 +8,21 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.peering.ActingSetThresholds;
 import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.peering.PeeringEvent;
-import io.spirula.osd.peering.PeeringMap;
+import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.recovery.PushWriter;
+import io.spirula.osd.recovery.PushedObjectWriter;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.Transaction;
 
-/** Creates new placement groups and loads stored ones. {@link PgSplitMergeStep} creates those that split off others. */
-record PgFactory(PgHost host) {
+/** Creates new placement groups and loads stored ones. {@link PgMapAdvancer} creates those that split off others. */
+record PgFactory(OsdServicesForPg host) {
 
     private PgShard shard(ShardPgId id) {
         return new PgShard(host.whoami(), id.shard());
     }
 
-    private PgPeering.Env env(ShardPgId id) {
-        return new PgPeering.Env(
+    private PgPeering.PeeringEnvironment env(ShardPgId id) {
+        return new PgPeering.PeeringEnvironment(
                 host.logLimits(),
                 host.clock(),
                 () -> host.readLease(id.pg().pool()),
@@ -35,7 +35,7 @@ record PgFactory(PgHost host) {
      * Ceph: handle_pg_create_info.
      */
     PlacementGroup create(ShardPgId id, PgHistory history, PastIntervals past, OsdMap from) {
-        PlacementGroup pg = createAt(id, history, past, PeeringMap.of(from, id.pg()));
+        PlacementGroup pg = createAt(id, history, past, PgOsdMapView.of(from, id.pg()));
         for (int e = from.epoch() + 1; e <= host.map().epoch(); e++) {
             OsdMap next = host.map(e);
             if (next != null && next.pool(id.pg().pool()) != null) {
@@ -55,10 +55,10 @@ record PgFactory(PgHost host) {
                 id,
                 PgHistory.EMPTY,
                 PastIntervals.EMPTY,
-                PeeringMap.of(source.map().map(), id.pg()));
+                PgOsdMapView.of(source.map().map(), id.pg()));
     }
 
-    private PlacementGroup createAt(ShardPgId id, PgHistory history, PastIntervals past, PeeringMap map) {
+    private PlacementGroup createAt(ShardPgId id, PgHistory history, PastIntervals past, PgOsdMapView map) {
         Transaction transaction = new Transaction();
         PgPeering peering = PgPeering.create(shard(id), id, history, past, map, env(id), transaction);
         host.store().submit(transaction, () -> {});
@@ -77,17 +77,17 @@ record PgFactory(PgHost host) {
             host.store().submit(OfflinePgMarks.markIncomplete(host.store(), id), () -> {});
             host.clusterLog().error(id + " has lost objects or log entries to damage; this copy needs backfill");
         }
-        PgPeering.StoredInfo stored = PgPeering.stored(host.store(), id);
+        PgPeering.StoredPgState stored = PgPeering.stored(host.store(), id);
         OsdMap then = host.map(stored.epoch());
         int epoch = stored.epoch();
         while (then == null && epoch < host.map().epoch()) {
             then = host.map(++epoch); // older maps are trimmed only when their intervals are not needed any more
         }
         OsdMap from = then == null ? host.map() : then;
-        PeeringMap map = PeeringMap.of(from, id.pg());
+        PgOsdMapView map = PgOsdMapView.of(from, id.pg());
         PgPeering peering = PgPeering.load(shard(id), host.store(), stored, map, env(id));
         Transaction leftovers = new Transaction();
-        PushWriter.removeLeftovers(host.store(), CollectionId.of(id), leftovers);
+        PushedObjectWriter.removeLeftovers(host.store(), CollectionId.of(id), leftovers);
         if (!leftovers.isEmpty()) {
             host.store().submit(leftovers, () -> {});
         }

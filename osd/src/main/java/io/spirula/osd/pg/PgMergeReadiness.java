@@ -6,8 +6,8 @@ import io.spirula.common.pg.PgInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PeeringState;
+import io.spirula.osd.peering.PgOsdMapView;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -84,7 +84,7 @@ public final class PgMergeReadiness {
                 && !lacksMembers(pg.map());
     }
 
-    private static boolean lacksMembers(PeeringMap map) {
-        return map.acting().stream().filter(osd -> osd != PeeringMap.NONE).count() < map.size();
+    private static boolean lacksMembers(PgOsdMapView map) {
+        return map.acting().stream().filter(osd -> osd != PgOsdMapView.NONE).count() < map.size();
     }
 }

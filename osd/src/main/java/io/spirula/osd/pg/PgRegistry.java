@@ -27,9 +27,9 @@ import io.spirula.common.message.pg.OsdRepScrub;
 import io.spirula.common.message.pg.OsdRepScrubMap;
 import io.spirula.common.message.pg.OsdScrubReserve;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.pg.LastScrubStamps;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
-import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
@@ -41,8 +41,8 @@ import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.client.PgClientOpQueue;
 import io.spirula.osd.client.SlowOpCounter;
 import io.spirula.osd.peering.PeeringIntervals;
-import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PeeringMessage;
+import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.queue.WorkClass;
@@ -75,14 +75,14 @@ public final class PgRegistry {
      */
     private static final long PULLED_BYTES = 1L << 20;
 
-    private final PgHost host;
+    private final OsdServicesForPg host;
     private final TreeMap<ShardPgId, PlacementGroup> pgs = new TreeMap<>();
     private final MapWaitQueue waitingForMap;
     private final TreeMap<ShardPgId, List<ClientOp>> waitingForPg = new TreeMap<>();
     private final PgFactory factory;
     private final PgRemover remover;
 
-    public PgRegistry(PgHost host) {
+    public PgRegistry(OsdServicesForPg host) {
         this.host = host;
         waitingForMap = new MapWaitQueue(host);
         factory = new PgFactory(host);
@@ -139,7 +139,7 @@ public final class PgRegistry {
                 || host.map().pgToUpActing(id.pg()).actingPrimary() != host.whoami()) {
             return;
         }
-        ScrubHistory scrub = new ScrubHistory(EVersion.ZERO, stamp, EVersion.ZERO, stamp, stamp);
+        LastScrubStamps scrub = new LastScrubStamps(EVersion.ZERO, stamp, EVersion.ZERO, stamp, stamp);
         PgHistory history = new PgHistory(epoch, 0, 0, 0, 0, 0, 0, scrub, 0, 0, 0, epoch, Duration.ZERO);
         create(id, history, PastIntervals.EMPTY, host.map());
     }
@@ -184,7 +184,7 @@ public final class PgRegistry {
      * Advances the PGs that are behind a map: removes PGs of deleted pools, and splits, merges or updates the others.
      */
     private void advancePgs(OsdMap map) {
-        PgSplitMergeStep resizing = new PgSplitMergeStep(map, pgs, factory);
+        PgMapAdvancer resizing = new PgMapAdvancer(map, pgs, factory);
         for (PlacementGroup pg : List.copyOf(pgs.values())) {
             if (pg.map().epoch() >= map.epoch()) {
                 if (map.pool(pg.id().pg().pool()) == null) {
@@ -440,7 +440,7 @@ public final class PgRegistry {
     private void enqueueRecovery(int from, int priority, long bytes, Runnable task) {
         boolean awaited = host.recovery().settings().isAwaited(priority);
         WorkClass kind = awaited ? WorkClass.CLIENT : WorkClass.BACKGROUND_RECOVERY;
-        host.queue().add(new WorkItem.Task(kind, from, bytes, () -> {
+        host.queue().add(new WorkItem.InternalWorkItem(kind, from, bytes, () -> {
             try {
                 task.run();
             } catch (MalformedInput e) {
@@ -532,7 +532,8 @@ public final class PgRegistry {
                 || then == null
                 || then.pool(id.pg().pool()) == null
                 || !exists(id.pg())
-                || PeeringIntervals.isNew(id.pg().seed(), PeeringMap.of(then, id.pg()), PeeringMap.of(now, id.pg()))) {
+                || PeeringIntervals.isNew(
+                        id.pg().seed(), PgOsdMapView.of(then, id.pg()), PgOsdMapView.of(now, id.pg()))) {
             return null;
         }
         return switch (arrived.content()) {

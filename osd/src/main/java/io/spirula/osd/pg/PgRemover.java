@@ -13,10 +13,10 @@ import java.time.Duration;
 final class PgRemover {
     private static final int BATCH_SIZE = 64;
 
-    private final PgHost host;
+    private final OsdServicesForPg host;
     private boolean reclaiming;
 
-    PgRemover(PgHost host) {
+    PgRemover(OsdServicesForPg host) {
         this.host = host;
     }
 

@@ -16,7 +16,7 @@ import io.spirula.osd.store.ObjectStore;
  * A PG's reservations for recovery and backfill on this OSD, and the check that the disk has enough space for a
  * backfill.
  */
-record PgReservations(PgContext pg, PgHost host) {
+record PgReservations(PgContext pg, OsdServicesForPg host) {
     void carryOut(PeeringEffects.ReservationRequest reservation) {
         ShardPgId id = pg.id();
         AsyncReserver<ShardPgId> local = host.recovery().local();
@@ -38,7 +38,7 @@ record PgReservations(PgContext pg, PgHost host) {
                 remote.cancel(id);
                 host.recovery().expect(id, 0);
             }
-            case PeeringEffects.ReservationRequest.Retry r ->
+            case PeeringEffects.ReservationRequest.ScheduleRetry r ->
                 pg.later(host.recovery().settings().retry(r.backfill()), () -> pg.handle(r.event()));
         }
     }
@@ -69,7 +69,7 @@ record PgReservations(PgContext pg, PgHost host) {
         PgPool pool = pg.pool();
         int parts = pool == null ? 1 : host.map().dataShards(pool);
         host.recovery().expect(pg.id(), Math.max(0, r.primaryBytes() - r.shardBytes()) / parts);
-        ObjectStore.Usage usage = host.store().usage();
+        ObjectStore.DiskSpaceUsage usage = host.store().usage();
         double used = (double) usage.totalBytes()
                 - usage.availableBytes()
                 + host.recovery().expectedBytes();

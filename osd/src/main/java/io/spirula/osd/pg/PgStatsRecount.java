@@ -79,7 +79,7 @@ final class PgStatsRecount {
      *
      * @param end the first object of the next batch; null after the last batch
      */
-    private record Batch(
+    private record BatchStats(
             ObjectStatSumDelta counted, @Nullable ObjectId end) {}
 
     private void step(ObjectId from) {
@@ -103,7 +103,7 @@ final class PgStatsRecount {
     }
 
     /** Reads the statistics of the next batch of objects. A batch never separates a head from its clones. */
-    private Batch count(ObjectId from) {
+    private BatchStats count(ObjectId from) {
         List<ObjectId> batch = List.of();
         ObjectId end = from;
         for (int most = BATCH_SIZE;
@@ -118,7 +118,7 @@ final class PgStatsRecount {
                 count(object, sum);
             }
         }
-        return new Batch(sum, end);
+        return new BatchStats(sum, end);
     }
 
     private void count(ObjectId object, ObjectStatSumDelta sum) {

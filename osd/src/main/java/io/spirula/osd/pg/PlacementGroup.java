@@ -1,7 +1,7 @@
 package io.spirula.osd.pg;
 
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgMergeMeta;
 import io.spirula.common.maps.pool.PgPool;
@@ -16,10 +16,10 @@ import io.spirula.osd.client.PgClientOpQueue;
 import io.spirula.osd.hook.PoolHookSettings;
 import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.op.OpEnvironment;
-import io.spirula.osd.op.PoolSnapshots;
+import io.spirula.osd.op.PoolSnapState;
 import io.spirula.osd.peering.PeeringEffects;
 import io.spirula.osd.peering.PeeringEvent;
-import io.spirula.osd.peering.PeeringMap;
+import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pgcore.PgStatsTracker;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlacementGroup extends PgContext {
 
-    private final PgHost host;
+    private final OsdServicesForPg host;
     private final PgPeering peering;
     private final PeeringDriver driver;
     private final PgStatsTracker statistics;
@@ -58,7 +58,7 @@ public final class PlacementGroup extends PgContext {
     private OpEnvironment environment;
     private PoolHookSettings hooks;
 
-    private PlacementGroup(ShardPgId id, PgHost host, PgPeering peering) {
+    private PlacementGroup(ShardPgId id, OsdServicesForPg host, PgPeering peering) {
         super(id, peering, host);
         this.host = host;
         this.peering = peering;
@@ -108,7 +108,7 @@ public final class PlacementGroup extends PgContext {
                 host.classes(),
                 pool == null || pool.isReplicated(),
                 pool == null || pool.isReplicated() || pool.has(PoolFlag.EC_OVERWRITES) ? 0 : pool.stripeWidth(),
-                PoolSnapshots.of(host.map(), id().pg().pool()),
+                PoolSnapState.of(host.map(), id().pg().pool()),
                 watches,
                 host.otherObjects());
     }
@@ -127,7 +127,7 @@ public final class PlacementGroup extends PgContext {
     }
 
     /** Creates a PG around new or loaded peering state, and initializes its peering at the given OSD map. */
-    static PlacementGroup begin(ShardPgId id, PgHost host, PgPeering peering, PeeringMap map) {
+    static PlacementGroup begin(ShardPgId id, OsdServicesForPg host, PgPeering peering, PgOsdMapView map) {
         PlacementGroup pg = new PlacementGroup(id, host, peering);
         pg.handle(new PeeringEvent.Initialize(map));
         return pg;
@@ -179,12 +179,12 @@ public final class PlacementGroup extends PgContext {
      * @throws io.spirula.common.command.CommandException if an OSD that might have them was not queried yet, or for a
      *     revert in an erasure-coded pool
      */
-    public void markUnfoundLost(boolean revert, Consumer<Outcome> done) {
+    public void markUnfoundLost(boolean revert, Consumer<CommandHandlerResult> done) {
         MarkUnfoundLost.mark(this, recovery, revert, done);
     }
 
     /** Returns the latest state transitions, oldest first. */
-    public List<PgPeering.Transition> transitions() {
+    public List<PgPeering.PastStateTransition> transitions() {
         return peering.transitions();
     }
 
@@ -211,9 +211,9 @@ public final class PlacementGroup extends PgContext {
 
     /** Advances the PG to an OSD map that splits it, and returns the child PGs. */
     List<PlacementGroup> split(OsdMap map, Iterable<ShardPgId> children) {
-        PeeringMap before = map();
-        TreeMap<Integer, PeeringMap> maps = new TreeMap<>();
-        children.forEach(child -> maps.put(child.pg().seed(), PeeringMap.of(map, child.pg())));
+        PgOsdMapView before = map();
+        TreeMap<Integer, PgOsdMapView> maps = new TreeMap<>();
+        children.forEach(child -> maps.put(child.pg().seed(), PgOsdMapView.of(map, child.pg())));
         List<PgPeering> born = new ArrayList<>();
         driver.advance(map, transaction -> born.addAll(peering.split(before, maps, transaction)));
         return born.stream()
@@ -225,7 +225,7 @@ public final class PlacementGroup extends PgContext {
     void merge(OsdMap map, List<PlacementGroup> sources, boolean allThere, PgMergeMeta meta) {
         sources.forEach(PlacementGroup::remove);
         Transaction merged = new Transaction();
-        int pgNum = PeeringMap.of(map, id().pg()).pgNum();
+        int pgNum = PgOsdMapView.of(map, id().pg()).pgNum();
         peering.merge(sources.stream().map(s -> s.peering).toList(), allThere, meta, pgNum, merged);
         driver.advance(map, transaction -> transaction.addAll(merged.ops()));
     }
@@ -254,19 +254,19 @@ public final class PlacementGroup extends PgContext {
      * Reacts to the notices of a peering event: activates the PG, resumes waiting client requests, or starts recounting
      * the PG's statistics. Called after the event's transaction is submitted and its messages are sent.
      */
-    void noticed(Set<PeeringEffects.Notice> notices) {
-        if (notices.contains(PeeringEffects.Notice.ACTIVE)) {
+    void noticed(Set<PeeringEffects.PgComponentNotice> notices) {
+        if (notices.contains(PeeringEffects.PgComponentNotice.ACTIVE)) {
             activate();
-        } else if (isServing() && notices.contains(PeeringEffects.Notice.READABLE)) {
+        } else if (isServing() && notices.contains(PeeringEffects.PgComponentNotice.READABLE)) {
             ops.activated();
         }
-        if (notices.contains(PeeringEffects.Notice.CLEAN)) {
+        if (notices.contains(PeeringEffects.PgComponentNotice.CLEAN)) {
             recount.start();
         }
     }
 
     /** Resumes client operations, recovery, scrubs and trimming after all effects of a peering event. */
-    void handled(Set<PeeringEffects.Notice> notices) {
+    void handled(Set<PeeringEffects.PgComponentNotice> notices) {
         if (!notices.isEmpty()) {
             stateChanged();
         }

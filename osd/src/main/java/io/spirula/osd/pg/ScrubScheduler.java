@@ -6,7 +6,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.peering.RecoveryState;
 import io.spirula.osd.scrub.OsdScrubResources;
 import io.spirula.osd.scrub.ScrubFlags;
-import io.spirula.osd.scrub.ScrubSchedule;
+import io.spirula.osd.scrub.ScrubSchedulePolicy;
 import io.spirula.osd.scrub.ScrubSettings;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class ScrubScheduler {
     private record Candidate(PlacementGroup pg, Instant due, ScrubFlags plan) {}
 
-    private final PgHost host;
+    private final OsdServicesForPg host;
     private final SortedMap<ShardPgId, PlacementGroup> pgs;
     private final DoubleSupplier load;
 
@@ -33,7 +33,7 @@ public final class ScrubScheduler {
      *
      * @param load supplies the host's load average per processor
      */
-    public ScrubScheduler(PgHost host, PgRegistry pgs, DoubleSupplier load) {
+    public ScrubScheduler(OsdServicesForPg host, PgRegistry pgs, DoubleSupplier load) {
         this.host = host;
         this.pgs = pgs.byId();
         this.load = load;
@@ -93,8 +93,8 @@ public final class ScrubScheduler {
             if (!pg.isPrimary() || pool == null) {
                 continue;
             }
-            ScrubSchedule times = host.scrubs().settings().times();
-            ScrubSchedule.DueTime due =
+            ScrubSchedulePolicy times = host.scrubs().settings().times();
+            ScrubSchedulePolicy.DueTime due =
                     times.due(pg.id().pg(), pool, pg.scrubs().history());
             boolean forced = pg.scrubs().wanted() != null;
             all.add(new ScheduledScrub(
@@ -120,25 +120,26 @@ public final class ScrubScheduler {
             return null;
         }
         ScrubSettings settings = host.scrubs().settings();
-        ScrubSchedule times = settings.times();
-        ScrubSchedule.DueTime due = times.due(pg.id().pg(), pool, pg.scrubs().history());
+        ScrubSchedulePolicy times = settings.times();
+        ScrubSchedulePolicy.DueTime due =
+                times.due(pg.id().pg(), pool, pg.scrubs().history());
         if (due.at().isAfter(now) || due.deadline().isAfter(now) && !isGoodTime(times, now)) {
             return null;
         }
         boolean deep = pg.scrubs().hasDeepErrors()
                 || times.isTimeForDeep(pg.id().pg(), pool, pg.scrubs().history(), now);
-        if (deep && !ScrubSchedule.mayScrub(host.map(), pool, true)) {
+        if (deep && !ScrubSchedulePolicy.mayScrub(host.map(), pool, true)) {
             if (pg.scrubs().hasDeepErrors()) {
                 return null; // a shallow scrub would reset the deep errors
             }
             deep = false;
         }
-        return ScrubSchedule.mayScrub(host.map(), pool, deep)
+        return ScrubSchedulePolicy.mayScrub(host.map(), pool, deep)
                 ? new Candidate(pg, due.at(), ScrubFlags.scheduled(deep, settings.autoRepair()))
                 : null;
     }
 
-    private boolean isGoodTime(ScrubSchedule times, Instant now) {
+    private boolean isGoodTime(ScrubSchedulePolicy times, Instant now) {
         return times.permits(now, ZoneId.systemDefault()) && load.getAsDouble() < times.loadThreshold();
     }
 }

@@ -32,13 +32,13 @@ public final class FreeSpaceLedger {
      * Whether the OSDs have the space for a write: now, after writes in flight have ended, or not at all. Ordered from
      * best to worst.
      */
-    public enum WriteAdmission {
+    public enum SpaceAvailability {
         NOW,
         /** The write has to wait for writes in flight. */
         LATER,
         NONE;
 
-        WriteAdmission orWorse(WriteAdmission other) {
+        SpaceAvailability orWorse(SpaceAvailability other) {
             return other.compareTo(this) > 0 ? other : this;
         }
     }
@@ -116,8 +116,8 @@ public final class FreeSpaceLedger {
     }
 
     /** Returns whether this OSD and the PG's other OSDs each have the space for a write: now, later or not at all. */
-    public WriteAdmission admit(List<PgShard> others, SpaceRequirement need, FillLimit limit) {
-        WriteAdmission worst = admit(own.get(), need, limit);
+    public SpaceAvailability admit(List<PgShard> others, SpaceRequirement need, FillLimit limit) {
+        SpaceAvailability worst = admit(own.get(), need, limit);
         for (PgShard other : others) {
             OsdSpace space = peers.get(other.osd());
             if (space != null && isUp.test(other.osd())) {
@@ -127,7 +127,7 @@ public final class FreeSpaceLedger {
         return worst;
     }
 
-    private WriteAdmission admit(OsdSpace space, SpaceRequirement need, FillLimit limit) {
+    private SpaceAvailability admit(OsdSpace space, SpaceRequirement need, FillLimit limit) {
         return admitToStore(space, need.bytesIn(space), limit).orWorse(admitToDatabase(space, need.metadataBytes()));
     }
 
@@ -135,21 +135,21 @@ public final class FreeSpaceLedger {
      * Returns whether a write's metadata fits on the database device. The full ratios are not checked here, because a
      * store reports the fullness of its fuller device.
      */
-    private WriteAdmission admitToDatabase(OsdSpace space, long bytes) {
+    private SpaceAvailability admitToDatabase(OsdSpace space, long bytes) {
         long share = space.databaseBytes() / Math.max(1, space.senders());
         long pending = inFlight.metadataBytes() + waiting.metadataBytes();
         if (bytes > share) {
-            return WriteAdmission.NONE;
+            return SpaceAvailability.NONE;
         }
-        return pending == 0 || pending + bytes <= share / 2 ? WriteAdmission.NOW : WriteAdmission.LATER;
+        return pending == 0 || pending + bytes <= share / 2 ? SpaceAvailability.NOW : SpaceAvailability.LATER;
     }
 
-    private WriteAdmission admitToStore(OsdSpace space, long bytes, FillLimit limit) {
+    private SpaceAvailability admitToStore(OsdSpace space, long bytes, FillLimit limit) {
         long free = limit.freeBytes(space);
         long senders = Math.max(1, space.senders());
         long pending = inFlight.bytesIn(space) + waiting.bytesIn(space);
         if (pending + bytes <= free / (2 * senders)) {
-            return WriteAdmission.NOW;
+            return SpaceAvailability.NOW;
         }
         // A single write may exceed the share, if the store would survive one such write from each sender. It may also
         // cross the failsafe ratio, or else a small disk would refuse writes without ever becoming full.
@@ -157,9 +157,9 @@ public final class FreeSpaceLedger {
                 bytes <= free || limit == FillLimit.FAILSAFE && !space.isFull() && bytes <= space.availableBytes();
         long overdraft = Math.min(OVERDRAFT_BYTES, 2 * space.failsafeBytes());
         if (!fits || bytes * senders > space.availableBytes() + overdraft) {
-            return WriteAdmission.NONE;
+            return SpaceAvailability.NONE;
         }
-        return pending == 0 ? WriteAdmission.NOW : WriteAdmission.LATER;
+        return pending == 0 ? SpaceAvailability.NOW : SpaceAvailability.LATER;
     }
 
     /**
@@ -168,14 +168,14 @@ public final class FreeSpaceLedger {
      *
      * @param growthBytes the net growth in used space that the write causes
      */
-    public WriteAdmission admitToReserve(long bytes, long growthBytes) {
+    public SpaceAvailability admitToReserve(long bytes, long growthBytes) {
         long share = OVERDRAFT_BYTES / Math.max(1, own.get().senders());
         if (bytes > RESERVE_WINDOW_BYTES || growthBytes > 0 && overdrawnBytes + growthBytes > share) {
-            return WriteAdmission.NONE;
+            return SpaceAvailability.NONE;
         }
         return inFlight.bytes() + waiting.bytes() + bytes <= RESERVE_WINDOW_BYTES
-                ? WriteAdmission.NOW
-                : WriteAdmission.LATER;
+                ? SpaceAvailability.NOW
+                : SpaceAvailability.LATER;
     }
 
     /**
@@ -197,7 +197,7 @@ public final class FreeSpaceLedger {
         }
     }
 
-    /** Runs {@code again} after a write in flight has ended. Must follow the answer {@link WriteAdmission#LATER}. */
+    /** Runs {@code again} after a write in flight has ended. Must follow the answer {@link SpaceAvailability#LATER}. */
     public void await(SpaceRequirement need, Runnable again) {
         waiting = waiting.plus(need);
         waiters.add(again);

@@ -22,8 +22,8 @@ public interface OsdServices {
     }
 
     /**
-     * Returns the OSD's configuration. Use {@link io.spirula.common.config.LiveSettings} to follow an option's changes
-     * at run time.
+     * Returns the OSD's configuration. Use {@link io.spirula.common.config.ConfigDerivedValue} to follow an option's
+     * changes at run time.
      */
     Config config();
 

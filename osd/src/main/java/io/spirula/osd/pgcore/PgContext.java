@@ -17,10 +17,10 @@ import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.ObjectContextCache;
 import io.spirula.osd.op.OpEnvironment;
 import io.spirula.osd.peering.PeeringEvent;
-import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.queue.WorkItem;
@@ -46,7 +46,7 @@ public abstract class PgContext {
     private final ShardPgId id;
     private final CollectionId collection;
     private final PgPeering peering;
-    private final PgMembers members;
+    private final PgPeeringView members;
     private final OsdServices osd;
     private final ObjectContextCache contexts;
     private boolean serving;
@@ -93,7 +93,7 @@ public abstract class PgContext {
         return members.self();
     }
 
-    public PgMembers members() {
+    public PgPeeringView members() {
         return members;
     }
 
@@ -107,7 +107,7 @@ public abstract class PgContext {
     }
 
     /** Returns the PG's view of the newest OSD map, with its up and acting sets. */
-    public PeeringMap map() {
+    public PgOsdMapView map() {
         return peering.map();
     }
 
@@ -172,7 +172,7 @@ public abstract class PgContext {
 
     /** Adds an internal task to the op queue. It may run before this call returns. */
     public void enqueue(WorkClass kind, long bytes, Runnable task) {
-        osd.queue().add(new WorkItem.Task(kind, osd.whoami(), bytes, task));
+        osd.queue().add(new WorkItem.InternalWorkItem(kind, osd.whoami(), bytes, task));
     }
 
     /** Runs a task once it has an object's exclusive lock, unless the interval has ended by then. */

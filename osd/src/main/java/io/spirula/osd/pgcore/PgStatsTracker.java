@@ -6,8 +6,8 @@ import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.pglog.EncodedLogEntry;
-import io.spirula.osd.pglog.PgCounters;
 import io.spirula.osd.pglog.PgFastInfo;
+import io.spirula.osd.pglog.PgObjectStatSum;
 import java.util.function.BiConsumer;
 
 /**
@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 public final class PgStatsTracker {
     private final PgContext pg;
     private final BiConsumer<ObjectId, ObjectStatSumDelta> changing;
-    private PgCounters counters;
+    private PgObjectStatSum counters;
 
     /**
      * Creates the statistics from the PG's info.
@@ -28,12 +28,12 @@ public final class PgStatsTracker {
     public PgStatsTracker(PgContext pg, BiConsumer<ObjectId, ObjectStatSumDelta> changing) {
         this.pg = pg;
         this.changing = changing;
-        counters = PgCounters.of(pg.members().info().stats());
+        counters = PgObjectStatSum.of(pg.members().info().stats());
     }
 
     /** Reloads the counters from the PG info, when the PG is activated after peering. */
     public void activated() {
-        counters = PgCounters.of(pg.members().info().stats());
+        counters = PgObjectStatSum.of(pg.members().info().stats());
     }
 
     /** Counts an operation that has read an object or is about to change it. */

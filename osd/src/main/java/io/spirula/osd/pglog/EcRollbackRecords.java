@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /**
  * The undo records with which one shard of an erasure-coded PG can roll back its newest writes. If a write reaches too
  * few shards to reconstruct the object, those shards must return to the previous version. Each record is kept until all
- * shards have committed its write. The records are persisted through {@link PgMeta}. Ceph: ObjectModDesc, and the
+ * shards have committed its write. The records are persisted through {@link PgMetaObject}. Ceph: ObjectModDesc, and the
  * generations of ghobject_t.
  */
 public final class EcRollbackRecords {
@@ -27,13 +27,13 @@ public final class EcRollbackRecords {
 
     static final Bytes PREFIX = Bytes.of("rollback/");
 
-    private final PgMeta meta;
+    private final PgMetaObject meta;
     /** The changes that undo each write, by the version of its last log entry. */
     private final TreeMap<EVersion, List<ObjectChange>> records = new TreeMap<>();
 
     private EVersion settled = EVersion.ZERO;
 
-    public EcRollbackRecords(PgMeta meta) {
+    public EcRollbackRecords(PgMetaObject meta) {
         this.meta = meta;
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The objects whose newest version in the PG log an OSD does not have. This OSD's own set persists its changes through
- * the {@link PgMeta}; a peer's set is kept in memory only. Ceph: pg_missing_tracker_t.
+ * the {@link PgMetaObject}; a peer's set is kept in memory only. Ceph: pg_missing_tracker_t.
  */
 public final class MissingSet {
     static final Bytes PREFIX = Bytes.of("missing/");
@@ -28,10 +28,10 @@ public final class MissingSet {
     /** The missing objects, indexed by the version that is needed. */
     private final TreeMap<EVersion, ObjectId> byNeed = new TreeMap<>();
 
-    private final @Nullable PgMeta meta;
+    private final @Nullable PgMetaObject meta;
 
     /** Creates a set that is persisted with {@code meta}, or not at all if it is null. */
-    public MissingSet(@Nullable PgMeta meta) {
+    public MissingSet(@Nullable PgMetaObject meta) {
         this.meta = meta;
     }
 
@@ -118,7 +118,7 @@ public final class MissingSet {
     /**
      * Marks a lost object as missing in a PG that is not loaded. If it is missing already, the needed version is kept.
      */
-    public static void addLost(ObjectStore store, PgMeta meta, ObjectId object, EVersion version) {
+    public static void addLost(ObjectStore store, PgMetaObject meta, ObjectId object, EVersion version) {
         MissingSet set = new MissingSet(meta);
         set.load(store.omapValues(meta.collection(), meta.object(), List.of(key(object))));
         PgMissing.Item old = set.find(object);

@@ -8,11 +8,12 @@ import io.spirula.common.pg.PgStats;
  * The fields of the PG info that every write changes and that cannot be derived from its log entry. Ceph:
  * pg_fast_info_t.
  */
-public record PgFastInfo(long lastUserVersion, PgCounters counters, LastPgStatsReport report) {
+public record PgFastInfo(long lastUserVersion, PgObjectStatSum counters, LastPgStatsReport report) {
     public static final Codec<PgFastInfo> CODEC = Codec.of(
-            (i, out) ->
-                    out.u64(i.lastUserVersion).put(PgCounters.CODEC, i.counters).put(LastPgStatsReport.CODEC, i.report),
-            in -> new PgFastInfo(in.u64(), in.get(PgCounters.CODEC), in.get(LastPgStatsReport.CODEC)));
+            (i, out) -> out.u64(i.lastUserVersion)
+                    .put(PgObjectStatSum.CODEC, i.counters)
+                    .put(LastPgStatsReport.CODEC, i.report),
+            in -> new PgFastInfo(in.u64(), in.get(PgObjectStatSum.CODEC), in.get(LastPgStatsReport.CODEC)));
 
     /** Returns the given PG statistics, updated with the counters and the last report in this record. */
     public PgStats into(PgStats pgStats) {

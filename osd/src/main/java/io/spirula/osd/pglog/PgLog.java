@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * A placement group's log: its newest writes, oldest first, indexed by object and by request. It also keeps the results
  * of trimmed requests ("dups"), to detect resends. Ceph: PGLog.
  *
- * <p>Changes are persisted through {@link PgMeta}. An append writes one omap key, and a trim only moves the tail. The
- * key of a trimmed entry stays as long as its dup is needed, and such keys are removed in batches. A PG split rewrites
- * the whole log as one list of entries and one list of dups.
+ * <p>Changes are persisted through {@link PgMetaObject}. An append writes one omap key, and a trim only moves the tail.
+ * The key of a trimmed entry stays as long as its dup is needed, and such keys are removed in batches. A PG split
+ * rewrites the whole log as one list of entries and one list of dups.
  */
 public final class PgLog {
     /**
@@ -81,7 +81,7 @@ public final class PgLog {
     private static final int RETURN_BYTES = 32;
     private static final int OUTPUT_BYTES = 56;
 
-    private final PgMeta meta;
+    private final PgMetaObject meta;
     private final Supplier<Limits> limits;
     private final EcRollbackRecords rollbacks;
     private final ArrayDeque<PgLogEntry> entries = new ArrayDeque<>();
@@ -113,7 +113,7 @@ public final class PgLog {
      *
      * @param limits supplies the current limits
      */
-    public PgLog(PgMeta meta, Supplier<Limits> limits) {
+    public PgLog(PgMetaObject meta, Supplier<Limits> limits) {
         this.meta = meta;
         this.limits = limits;
         rollbacks = new EcRollbackRecords(meta);
@@ -121,7 +121,7 @@ public final class PgLog {
 
     /** Creates a log in memory from another OSD's, for comparison. */
     static PgLog of(PgLogSlice record) {
-        PgLog log = new PgLog(new PgMeta(ShardPgId.replica(new PgId(0, 0))), () -> Limits.DEFAULT);
+        PgLog log = new PgLog(new PgMetaObject(ShardPgId.replica(new PgId(0, 0))), () -> Limits.DEFAULT);
         log.tail = record.tail();
         log.head = record.tail();
         record.entries().forEach(log::append);

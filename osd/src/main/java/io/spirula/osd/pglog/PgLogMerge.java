@@ -20,20 +20,20 @@ import java.util.function.Predicate;
  * @param lastBackfill last_backfill: objects after it are not here yet and do not count as missing
  * @param objects applies removals and rollbacks to the stored objects
  */
-public record PgLogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, ObjectHandler objects) {
+public record PgLogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, MergeEffectHandler objects) {
     /**
      * Applies the consequences of a log merge to the stored objects. When a peer's log is merged only to compute its
      * missing set, the methods change nothing.
      */
-    public interface ObjectHandler {
+    public interface MergeEffectHandler {
         /** The no-op handler for a peer of a replicated PG, which cannot roll writes back. */
-        ObjectHandler OF_PEER = object -> {};
+        MergeEffectHandler OF_PEER = object -> {};
 
         /**
          * The no-op handler for a peer of an erasure-coded PG, which assumes that all writes can be rolled back. The
          * peer reports the exceptions when it is activated.
          */
-        ObjectHandler OF_PEER_WITH_ROLLBACK = new ObjectHandler() {
+        MergeEffectHandler OF_PEER_WITH_ROLLBACK = new MergeEffectHandler() {
             @Override
             public void remove(ObjectId object) {}
 
@@ -105,7 +105,7 @@ public record PgLogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, O
             PgLogSlice theirs,
             MissingSet theirMissing,
             ObjectId theirLastBackfill,
-            ObjectHandler theirObjects) {
+            MergeEffectHandler theirObjects) {
         EVersion at = divergesAfter(ours, theirs);
         new PgLogMerge(PgLog.of(theirs), theirMissing, theirLastBackfill, theirObjects).rewind(at);
         return at;

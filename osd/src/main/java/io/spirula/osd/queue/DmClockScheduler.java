@@ -22,11 +22,11 @@ final class DmClockScheduler implements WorkScheduler {
     /** The number of flows above which idle flows are forgotten, if they would start again with the same tags. */
     private static final int MANY = 64;
 
-    private record FlowId(WorkClass kind, long owner) {}
+    private record WorkClassAndOwner(WorkClass kind, long owner) {}
 
     private record QueuedItem(WorkItem work, long arrivedNanos) {}
 
-    private static final class Flow {
+    private static final class ClientQueueWithTags {
         private final WorkClass kind;
         private final ArrayDeque<QueuedItem> queue = new ArrayDeque<>();
         /** The dmclock tags (reservation, limit, proportion) of the flow's last dequeued item and of its next one. */
@@ -38,12 +38,12 @@ final class DmClockScheduler implements WorkScheduler {
         private double limited;
         private double place;
 
-        Flow(WorkClass kind) {
+        ClientQueueWithTags(WorkClass kind) {
             this.kind = kind;
         }
     }
 
-    private final Map<FlowId, Flow> flows = new LinkedHashMap<>();
+    private final Map<WorkClassAndOwner, ClientQueueWithTags> flows = new LinkedHashMap<>();
     private OpQueueSettings settings;
     /** The virtual time of the proportional tags, at which an idle flow resumes. */
     private double place;
@@ -63,7 +63,8 @@ final class DmClockScheduler implements WorkScheduler {
                             && f.lastLimited <= nowNanos
                             && f.lastPlace <= place);
         }
-        Flow flow = flows.computeIfAbsent(new FlowId(work.kind(), work.owner()), id -> new Flow(id.kind));
+        ClientQueueWithTags flow = flows.computeIfAbsent(
+                new WorkClassAndOwner(work.kind(), work.owner()), id -> new ClientQueueWithTags(id.kind));
         flow.queue.addLast(new QueuedItem(work, nowNanos));
         size++;
         if (flow.queue.size() == 1) {
@@ -73,7 +74,7 @@ final class DmClockScheduler implements WorkScheduler {
     }
 
     /** Computes the reservation, limit and proportional tags of the flow's next work item. */
-    private void tag(Flow flow) {
+    private void tag(ClientQueueWithTags flow) {
         QueuedItem head = flow.queue.getFirst();
         MClockShare share = settings.share(flow.kind);
         double cost = settings.operations(head.work);
@@ -88,9 +89,9 @@ final class DmClockScheduler implements WorkScheduler {
 
     @Override
     public @Nullable WorkItem next(long nowNanos) {
-        Flow due = null;
-        Flow first = null;
-        for (Flow flow : flows.values()) {
+        ClientQueueWithTags due = null;
+        ClientQueueWithTags first = null;
+        for (ClientQueueWithTags flow : flows.values()) {
             if (flow.queue.isEmpty()) {
                 continue;
             }
@@ -108,7 +109,7 @@ final class DmClockScheduler implements WorkScheduler {
         return first == null ? null : take(first);
     }
 
-    private WorkItem take(Flow flow) {
+    private WorkItem take(ClientQueueWithTags flow) {
         place = Math.max(place, flow.lastPlace);
         flow.lastPlace = flow.place;
         flow.lastLimited = flow.limited;
@@ -123,7 +124,7 @@ final class DmClockScheduler implements WorkScheduler {
     @Override
     public long nextNanos() {
         double soonest = Double.POSITIVE_INFINITY;
-        for (Flow flow : flows.values()) {
+        for (ClientQueueWithTags flow : flows.values()) {
             if (!flow.queue.isEmpty()) {
                 soonest = Math.min(soonest, Math.min(flow.reserved, flow.limited));
             }
@@ -139,7 +140,7 @@ final class DmClockScheduler implements WorkScheduler {
     @Override
     public void configure(OpQueueSettings changed) {
         settings = changed;
-        for (Flow flow : flows.values()) {
+        for (ClientQueueWithTags flow : flows.values()) {
             if (!flow.queue.isEmpty()) {
                 tag(flow);
             }

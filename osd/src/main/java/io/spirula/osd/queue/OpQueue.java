@@ -1,7 +1,7 @@
 package io.spirula.osd.queue;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.env.Reactor;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -24,7 +24,7 @@ public final class OpQueue {
     private boolean scheduled;
     private Reactor.@Nullable Timer timer;
 
-    public OpQueue(Reactor reactor, StoreInFlightBytes load, LiveSettings<OpQueueSettings> settings) {
+    public OpQueue(Reactor reactor, StoreInFlightBytes load, ConfigDerivedValue<OpQueueSettings> settings) {
         this.reactor = reactor;
         this.load = load;
         mclock = settings.get().mclock();

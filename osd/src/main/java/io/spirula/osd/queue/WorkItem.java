@@ -24,7 +24,7 @@ public interface WorkItem {
     void run();
 
     /** An internal work item, such as a recovery or scrub step. Op listings do not show it. */
-    record Task(WorkClass kind, long owner, long bytes, Runnable task) implements WorkItem {
+    record InternalWorkItem(WorkClass kind, long owner, long bytes, Runnable task) implements WorkItem {
         @Override
         public void run() {
             task.run();

@@ -4,7 +4,7 @@ import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgPeeringView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,10 +25,10 @@ final class Backfill {
     private static final int OBJECTS_BETWEEN_NOTES = 64;
 
     private final PgShard target;
-    private final PgMembers members;
-    private final RecoveryPlan.Env env;
-    private final RetriedLookup listRead = new RetriedLookup();
-    private final RetriedLookup versionRead = new RetriedLookup();
+    private final PgPeeringView members;
+    private final RecoveryPlan.PlanDependencies env;
+    private final NonBlockingMetadataRead listRead = new NonBlockingMetadataRead();
+    private final NonBlockingMetadataRead versionRead = new NonBlockingMetadataRead();
 
     private ObjectId position;
     private ObjectId reportedPosition;
@@ -45,7 +45,7 @@ final class Backfill {
     /** The objects whose pushes are in flight, each with the backfill position before it. */
     private final TreeMap<ObjectId, ObjectId> inFlight = new TreeMap<>();
 
-    Backfill(PgShard target, PgInfo theirs, PgMembers members, RecoveryPlan.Env env) {
+    Backfill(PgShard target, PgInfo theirs, PgPeeringView members, RecoveryPlan.PlanDependencies env) {
         this.target = target;
         this.members = members;
         this.env = env;
@@ -143,7 +143,7 @@ final class Backfill {
      * write may have outdated it meanwhile, and the read is repeated from the now warm cache. Damaged blocks are never
      * cached, so the third attempt blocks instead of retrying forever.
      */
-    private final class RetriedLookup {
+    private final class NonBlockingMetadataRead {
         private int misses;
 
         /**

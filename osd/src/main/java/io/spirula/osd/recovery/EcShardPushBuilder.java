@@ -9,7 +9,7 @@ import io.spirula.common.pg.RecoveryProgress;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.ShardPosition;
+import io.spirula.osd.backend.ShardPositionAttribute;
 import io.spirula.osd.backend.ShardReader;
 import io.spirula.osd.store.StoreException;
 import java.util.List;
@@ -80,7 +80,7 @@ record EcShardPushBuilder(
             SnapSet clones = SnapSet.read(attributes.get(SnapSet.ATTRIBUTE));
             RecoveryInfo whole =
                     new RecoveryInfo(object, info.version(), size, info, clones, included, Map.of(), false);
-            Map<Bytes, Bytes> sent = from.first() ? ShardPosition.with(attributes, member.shard()) : Map.of();
+            Map<Bytes, Bytes> sent = from.first() ? ShardPositionAttribute.with(attributes, member.shard()) : Map.of();
             done.accept(member, PushBuilder.withoutOmap(whole, piece, sent, from, after));
         }
     }

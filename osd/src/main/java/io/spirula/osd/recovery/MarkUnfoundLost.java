@@ -1,7 +1,7 @@
 package io.spirula.osd.recovery;
 
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.CleanRegions;
 import io.spirula.common.pg.PgLogEntry;
@@ -12,7 +12,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectStatSumDelta;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.ObjectChange;
@@ -34,11 +34,15 @@ public final class MarkUnfoundLost {
     private final boolean revert;
     private final ArrayDeque<ObjectId> left;
     private final int all;
-    private final Consumer<Outcome> done;
+    private final Consumer<CommandHandlerResult> done;
     private int inFlight;
 
     private MarkUnfoundLost(
-            PgContext pg, RecoveryDriver recovery, boolean revert, List<ObjectId> unfound, Consumer<Outcome> done) {
+            PgContext pg,
+            RecoveryDriver recovery,
+            boolean revert,
+            List<ObjectId> unfound,
+            Consumer<CommandHandlerResult> done) {
 
         this.pg = pg;
         this.recovery = recovery;
@@ -55,10 +59,12 @@ public final class MarkUnfoundLost {
      * @throws CommandException if an OSD that might have the objects was not queried yet, or for a revert in an
      *     erasure-coded pool
      */
-    public static void mark(PgContext pg, RecoveryDriver recovery, boolean revert, Consumer<Outcome> done) {
+    public static void mark(
+            PgContext pg, RecoveryDriver recovery, boolean revert, Consumer<CommandHandlerResult> done) {
         List<ObjectId> unfound = pg.isServing() ? pg.members().unfound().objects() : List.of();
         if (unfound.isEmpty()) {
-            done.accept(Outcome.text("pg has no unfound objects")); // succeeds, so that the command may be repeated
+            done.accept(CommandHandlerResult.text(
+                    "pg has no unfound objects")); // succeeds, so that the command may be repeated
             return;
         }
         if (revert && !pg.members().isReplicated()) {
@@ -78,13 +84,13 @@ public final class MarkUnfoundLost {
             markLost(left.remove());
         }
         if (inFlight == 0 && left.isEmpty()) {
-            done.accept(Outcome.text("pg has " + all + " objects unfound and apparently lost marking"));
+            done.accept(CommandHandlerResult.text("pg has " + all + " objects unfound and apparently lost marking"));
             pg.handle(new RecoveryEvent.DoRecovery());
         }
     }
 
     private void markLost(ObjectId object) {
-        PgMembers members = pg.members();
+        PgPeeringView members = pg.members();
         PgMissing.Item item = members.missingAnywhere(object);
         if (item == null || members.unfound().isRecoverable(object, item.need())) {
             return; // an OSD that has the object has returned

@@ -2,17 +2,17 @@ package io.spirula.osd.recovery;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.ScatteredBytes;
+import io.spirula.common.pg.IncrementalPushBase;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PushOp;
-import io.spirula.common.pg.RecoveryBase;
 import io.spirula.common.pg.RecoveryInfo;
 import io.spirula.common.pg.RecoveryProgress;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.JoinedReads;
+import io.spirula.osd.backend.ReadCompletionBarrier;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads objects as pushes, chunk by chunk, so that at most one chunk of a large object is in memory. A missing object
  * is pushed with version zero, as in Ceph: that removes it at the target, or tells the requester that it is not
- * available here. If the target has a {@link RecoveryBase}, the chunks leave out its clean regions.
+ * available here. If the target has a {@link IncrementalPushBase}, the chunks leave out its clean regions.
  */
 public final class PushBuilder {
     private static final int OMAP_BYTES_MAX = 8 << 20;
@@ -41,24 +41,25 @@ public final class PushBuilder {
      * The recovery state of an object on the OSD that receives the next chunk.
      *
      * @param reached the progress after the previous chunks
-     * @param missing for the first chunk: the receiver's missing items, by which the {@link RecoveryBase} is chosen
+     * @param missing for the first chunk: the receiver's missing items, by which the {@link IncrementalPushBase} is
+     *     chosen
      * @param base for later chunks: the base of the first chunk
      */
-    public record TargetProgress(
+    public record PushReceiverState(
             RecoveryProgress reached,
             PgMissing missing,
-            @Nullable RecoveryBase base) {
+            @Nullable IncrementalPushBase base) {
         /** A push target that has nothing of the object and needs all of it. */
-        public static final TargetProgress EMPTY = before(PgMissing.EMPTY);
+        public static final PushReceiverState EMPTY = before(PgMissing.EMPTY);
 
         /** Returns the state of a push target before the first chunk, given its missing items. */
-        public static TargetProgress before(PgMissing missing) {
-            return new TargetProgress(RecoveryProgress.START, missing, null);
+        public static PushReceiverState before(PgMissing missing) {
+            return new PushReceiverState(RecoveryProgress.START, missing, null);
         }
 
         /** Returns the state of a push target after it has stored the given chunk. */
-        public static TargetProgress after(PushOp piece) {
-            return new TargetProgress(piece.afterProgress(), PgMissing.EMPTY, piece.base());
+        public static PushReceiverState after(PushOp piece) {
+            return new PushReceiverState(piece.afterProgress(), PgMissing.EMPTY, piece.base());
         }
     }
 
@@ -74,7 +75,7 @@ public final class PushBuilder {
             CollectionId collection,
             ObjectId object,
             EVersion version,
-            TargetProgress target,
+            PushReceiverState target,
             ChunkLimits limits,
             Consumer<PushOp> done,
             Consumer<StoreException> failed) {
@@ -100,10 +101,10 @@ public final class PushBuilder {
         private RecoveryProgress after;
         private List<ObjectStore.Extent> extents = List.of();
         private Bytes[] data = {};
-        private @Nullable RecoveryBase base;
+        private @Nullable IncrementalPushBase base;
         private @Nullable StoreException failure;
 
-        ChunkRead(ObjectId object, TargetProgress target, Consumer<PushOp> done, Consumer<StoreException> failed) {
+        ChunkRead(ObjectId object, PushReceiverState target, Consumer<PushOp> done, Consumer<StoreException> failed) {
             this.object = object;
             from = target.reached();
             missing = target.missing();
@@ -141,7 +142,7 @@ public final class PushBuilder {
                 failed.accept(failure);
                 return;
             }
-            JoinedReads reads = new JoinedReads();
+            ReadCompletionBarrier reads = new ReadCompletionBarrier();
             for (int i = 0; i < extents.size(); i++) {
                 int index = i;
                 ObjectStore.Extent extent = extents.get(i);
@@ -167,7 +168,7 @@ public final class PushBuilder {
                 throw damaged("is " + size + " bytes long and not " + stored.size());
             }
             if (from.first() && stored != null) {
-                base = new IncrementalPushBases(store, collection).choose(object, stored, missing);
+                base = new PushBaseSelector(store, collection).choose(object, stored, missing);
             }
             boolean keepsOmap = base != null && base.clean().cleanOmap();
             if (from.first()) {
@@ -205,8 +206,8 @@ public final class PushBuilder {
         }
 
         /**
-         * Returns the parts of the extents that differ from the receiver's {@link RecoveryBase}; all of them if there
-         * is no base.
+         * Returns the parts of the extents that differ from the receiver's {@link IncrementalPushBase}; all of them if
+         * there is no base.
          */
         private List<ObjectStore.Extent> changed(List<ObjectStore.Extent> all) {
             if (base == null) {

@@ -5,15 +5,15 @@ import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.message.pg.OsdPgPush;
 import io.spirula.common.message.pg.OsdPgPushReply;
 import io.spirula.common.message.pg.PushReplyOp;
+import io.spirula.common.pg.IncrementalPushBase;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PushOp;
-import io.spirula.common.pg.RecoveryBase;
 import io.spirula.common.pg.RecoveryInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.peering.ReplicaState;
 import io.spirula.osd.pgcore.OsdFullState;
@@ -41,14 +41,14 @@ final class PushReceiver {
     private final PgContext pg;
     private final RecoveryDriver driver;
     private final Runnable repaired;
-    private final PushWriter recovering;
+    private final PushedObjectWriter recovering;
     private final CloneExtentSharing sharing;
 
     PushReceiver(PgContext pg, RecoveryDriver driver, Runnable repaired) {
         this.pg = pg;
         this.repaired = repaired;
         this.driver = driver;
-        recovering = new PushWriter(pg.collection());
+        recovering = new PushedObjectWriter(pg.collection());
         sharing = new CloneExtentSharing(pg);
     }
 
@@ -57,7 +57,7 @@ final class PushReceiver {
         pg.submit(recovering::clear);
     }
 
-    private PgMembers members() {
+    private PgPeeringView members() {
         return pg.members();
     }
 
@@ -71,7 +71,7 @@ final class PushReceiver {
     void arrived(OsdPgPush message) {
         List<ObjectChange.Write> writes = new ArrayList<>();
         message.pushes().forEach(this::requireValid);
-        message.pushes().forEach(push -> writes.addAll(PushWriter.writes(push, push.object())));
+        message.pushes().forEach(push -> writes.addAll(PushedObjectWriter.writes(push, push.object())));
         stage(message.pushes(), writes, (staged, bases) -> {
             take(message, staged, bases);
             driver.proceed();
@@ -80,7 +80,7 @@ final class PushReceiver {
 
     private void requireValid(PushOp push) {
         pg.requireOwn(push.object());
-        RecoveryBase base = push.base();
+        IncrementalPushBase base = push.base();
         if (base != null) {
             boolean isRelative = base.object().withSnap(push.object().snap()).equals(push.object());
             if (!isRelative || !members().isReplicated() || push.recoveryInfo().size() < 0) {
@@ -96,12 +96,12 @@ final class PushReceiver {
     private void stage(
             List<PushOp> pushes,
             List<ObjectChange.Write> writes,
-            BiConsumer<ObjectStore.StagedWrites, Set<RecoveryBase>> ready) {
+            BiConsumer<ObjectStore.StagedWrites, Set<IncrementalPushBase>> ready) {
         int interval = pg.interval();
         Runnable submitted = driver.space.claim(pushes);
         pushes.forEach(push -> PooledBuffer.retain(push.data()));
-        Supplier<Set<RecoveryBase>> check = () -> pg.isStillIn(interval) ? basesHere(pushes) : Set.of();
-        BiConsumer<ObjectStore.StagedWrites, Set<RecoveryBase>> checked = (staged, bases) -> {
+        Supplier<Set<IncrementalPushBase>> check = () -> pg.isStillIn(interval) ? basesHere(pushes) : Set.of();
+        BiConsumer<ObjectStore.StagedWrites, Set<IncrementalPushBase>> checked = (staged, bases) -> {
             try (staged) {
                 if (pg.isStillIn(interval)) {
                     ready.accept(staged, bases);
@@ -114,11 +114,11 @@ final class PushReceiver {
         pg.store().stage(writes, staged -> pg.store().lookUp(check, bases -> checked.accept(staged, bases)));
     }
 
-    private Set<RecoveryBase> basesHere(List<PushOp> pushes) {
-        IncrementalPushBases bases = new IncrementalPushBases(pg.store(), pg.collection());
-        Set<RecoveryBase> here = new HashSet<>();
+    private Set<IncrementalPushBase> basesHere(List<PushOp> pushes) {
+        PushBaseSelector bases = new PushBaseSelector(pg.store(), pg.collection());
+        Set<IncrementalPushBase> here = new HashSet<>();
         for (PushOp push : pushes) {
-            RecoveryBase base = push.base();
+            IncrementalPushBase base = push.base();
             if (base != null && bases.has(base, members().missing())) {
                 here.add(base);
             }
@@ -128,12 +128,12 @@ final class PushReceiver {
 
     /**
      * Returns whether the first chunk of an incremental push cannot be applied, because this OSD lacks its
-     * {@link RecoveryBase}.
+     * {@link IncrementalPushBase}.
      *
      * @param replaced the objects that earlier pushes of the same transaction have replaced
      */
-    private static boolean lacksBase(PushOp push, Set<RecoveryBase> bases, List<ObjectId> replaced) {
-        RecoveryBase base = push.base();
+    private static boolean lacksBase(PushOp push, Set<IncrementalPushBase> bases, List<ObjectId> replaced) {
+        IncrementalPushBase base = push.base();
         return base != null
                 && push.beforeProgress().first()
                 && (!bases.contains(base) || replaced.contains(base.object()));
@@ -149,7 +149,7 @@ final class PushReceiver {
         });
     }
 
-    private void take(OsdPgPush message, ObjectStore.StagedWrites staged, Set<RecoveryBase> bases) {
+    private void take(OsdPgPush message, ObjectStore.StagedWrites staged, Set<IncrementalPushBase> bases) {
         RecoveryPlan plan = driver.currentPlan();
         if (pg.isPrimary()) {
             if (plan != null) {
@@ -178,9 +178,9 @@ final class PushReceiver {
     }
 
     private void storeRestored(PushOp push, Runnable stored) {
-        stage(List.of(push), PushWriter.writes(push, push.object()), (staged, _) -> {
+        stage(List.of(push), PushedObjectWriter.writes(push, push.object()), (staged, _) -> {
             Transaction transaction = new Transaction();
-            boolean isWhole = recovering.take(push, transaction) == PushWriter.ChunkResult.WHOLE;
+            boolean isWhole = recovering.take(push, transaction) == PushedObjectWriter.ChunkResult.WHOLE;
             if (isWhole) {
                 members().recoveredLocally(push.object(), push.version(), transaction);
             }
@@ -192,7 +192,7 @@ final class PushReceiver {
     }
 
     /** Stores the objects that a replica receives from its primary. */
-    private void takePushed(OsdPgPush message, ObjectStore.StagedWrites staged, Set<RecoveryBase> bases) {
+    private void takePushed(OsdPgPush message, ObjectStore.StagedWrites staged, Set<IncrementalPushBase> bases) {
         Transaction transaction = new Transaction().use(staged).follow(pg.collection());
         List<PushReplyOp> replies = new ArrayList<>();
         List<ObjectId> whole = new ArrayList<>();
@@ -201,11 +201,11 @@ final class PushReceiver {
                 replies.add(new PushReplyOp(push.object(), true));
                 continue;
             }
-            PushWriter.ChunkResult result = recovering.take(push, transaction);
-            if (result != PushWriter.ChunkResult.STRAY) {
+            PushedObjectWriter.ChunkResult result = recovering.take(push, transaction);
+            if (result != PushedObjectWriter.ChunkResult.STRAY) {
                 replies.add(new PushReplyOp(push.object(), false));
             }
-            if (result == PushWriter.ChunkResult.WHOLE) {
+            if (result == PushedObjectWriter.ChunkResult.WHOLE) {
                 members().recoveredLocally(push.object(), push.version(), transaction);
                 whole.add(push.object());
             }
@@ -221,7 +221,7 @@ final class PushReceiver {
 
     /** Stores the objects that the primary has pulled from a peer. */
     private void takePulled(
-            RecoveryPlan plan, OsdPgPush message, ObjectStore.StagedWrites staged, Set<RecoveryBase> bases) {
+            RecoveryPlan plan, OsdPgPush message, ObjectStore.StagedWrites staged, Set<IncrementalPushBase> bases) {
         Transaction transaction = new Transaction().use(staged);
         List<ObjectId> whole = new ArrayList<>();
         List<Runnable> whenDurable = new ArrayList<>();
@@ -246,7 +246,7 @@ final class PushReceiver {
         PgMissing.Item missing = members().missing().find(object);
         if (missing != null && plan.isPulledFrom(from, object)) {
             EVersion version = members().unfound().versionFrom(from, object, missing.need());
-            driver.pull(from, object, version, PushBuilder.TargetProgress.EMPTY);
+            driver.pull(from, object, version, PushBuilder.PushReceiverState.EMPTY);
         }
     }
 
@@ -291,7 +291,7 @@ final class PushReceiver {
             case PIECE ->
                 () -> {
                     if (plan.isPulledFrom(from, object)) {
-                        driver.pull(from, object, wanted, PushBuilder.TargetProgress.after(push));
+                        driver.pull(from, object, wanted, PushBuilder.PushReceiverState.after(push));
                     }
                 };
             case STRAY -> {

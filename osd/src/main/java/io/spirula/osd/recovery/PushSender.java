@@ -36,15 +36,15 @@ final class PushSender {
      * chunk.
      */
     private record InFlightPush(
-            EVersion version, PushBuilder.TargetProgress target, long bytes, long keys, long sentNanos) {
-        static InFlightPush start(PushBuilder.TargetProgress target) {
+            EVersion version, PushBuilder.PushReceiverState target, long bytes, long keys, long sentNanos) {
+        static InFlightPush start(PushBuilder.PushReceiverState target) {
             return new InFlightPush(EVersion.ZERO, target, 0, 0, 0);
         }
 
         InFlightPush plus(PushOp piece, long nowNanos) {
             return new InFlightPush(
                     piece.version(),
-                    PushBuilder.TargetProgress.after(piece),
+                    PushBuilder.PushReceiverState.after(piece),
                     bytes + piece.data().size(),
                     keys + piece.omapEntries().size(),
                     nowNanos);
@@ -201,7 +201,10 @@ final class PushSender {
         }
         if (lacksBase) {
             LOG.debug("{}: osd.{} lacks the base of {}, and gets all of it", pg, from.osd(), object);
-            push(Map.of(InFlightPush.start(PushBuilder.TargetProgress.EMPTY), List.of(from)), object, sent.version());
+            push(
+                    Map.of(InFlightPush.start(PushBuilder.PushReceiverState.EMPTY), List.of(from)),
+                    object,
+                    sent.version());
             return;
         }
         if (!sent.version().equals(EVersion.ZERO) && !sent.isWhole()) {
@@ -244,8 +247,8 @@ final class PushSender {
         for (PullOp pull : message.pulls()) {
             ObjectId object = pull.object();
             EVersion need = pull.recoveryInfo().version();
-            PushBuilder.TargetProgress target =
-                    new PushBuilder.TargetProgress(pull.progress(), pull.missing(), pull.base());
+            PushBuilder.PushReceiverState target =
+                    new PushBuilder.PushReceiverState(pull.progress(), pull.missing(), pull.base());
             PushBuilder.read(pg.store(), pg.collection(), object, need, target, limits, reply, why -> {
                 LOG.error("{}: can't read {} to push it to osd.{}: {}", pg, object, from.osd(), why.getMessage());
                 reply.accept(PushBuilder.nothing(object));

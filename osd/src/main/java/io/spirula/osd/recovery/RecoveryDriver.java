@@ -25,7 +25,7 @@ import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PgWriteReplicator;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.peering.RecoveryState;
 import io.spirula.osd.pgcore.PgContext;
@@ -51,7 +51,7 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
     final RecoverySpaceThrottle space;
     final PushReceiver incoming;
     private final PushSender outgoing;
-    private final BackfillTarget target;
+    private final BackfillTargetHandler target;
     private final LostObjectRevert reversion;
     private @Nullable RecoveryPlan plan;
     private boolean proceeding;
@@ -78,7 +78,7 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
         space = new RecoverySpaceThrottle(pg);
         incoming = new PushReceiver(pg, this, repaired);
         outgoing = new PushSender(pg, this);
-        target = new BackfillTarget(pg, this);
+        target = new BackfillTargetHandler(pg, this);
         reversion = new LostObjectRevert(pg, this);
     }
 
@@ -103,7 +103,7 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
         repairing = now;
     }
 
-    private PgMembers members() {
+    private PgPeeringView members() {
         return pg.members();
     }
 
@@ -111,7 +111,7 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
         if (plan == null && pg.state() instanceof PeeringState.Active) {
             Runnable again = pg.inThisInterval(this::proceed);
             plan = new RecoveryPlan(
-                    members(), new RecoveryPlan.Env(pg.store(), resources::settings, locks::take, again));
+                    members(), new RecoveryPlan.PlanDependencies(pg.store(), resources::settings, locks::take, again));
         }
         return plan;
     }
@@ -336,14 +336,14 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
     }
 
     /** Returns the initial push state of an object on an OSD, with the missing items that allow an incremental push. */
-    PushBuilder.TargetProgress targetAt(PgShard member, ObjectId object) {
+    PushBuilder.PushReceiverState targetAt(PgShard member, ObjectId object) {
         return members().isReplicated()
-                ? PushBuilder.TargetProgress.before(
-                        IncrementalPushBases.describe(members().missingAt(member), object))
-                : PushBuilder.TargetProgress.EMPTY;
+                ? PushBuilder.PushReceiverState.before(
+                        PushBaseSelector.describe(members().missingAt(member), object))
+                : PushBuilder.PushReceiverState.EMPTY;
     }
 
-    void pull(PgShard from, ObjectId object, EVersion need, PushBuilder.TargetProgress here) {
+    void pull(PgShard from, ObjectId object, EVersion need, PushBuilder.PushReceiverState here) {
         RecoveryInfo wanted = new RecoveryInfo(
                 object, need, 0, ObjectInfo.of(object), SnapSet.EMPTY, IntervalSet.EMPTY, Map.of(), true);
         messages.pull(

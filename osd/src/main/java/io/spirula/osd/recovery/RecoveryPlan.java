@@ -5,7 +5,7 @@ import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
@@ -40,11 +40,11 @@ public final class RecoveryPlan {
      *     has been copied. If not, the caller calls {@link #next} again later.
      * @param proceed triggers another call of {@link #next}, after data that it needed has been read from the disk
      */
-    public record Env(
+    public record PlanDependencies(
             ObjectStore store, Supplier<RecoverySettings> settings, Predicate<ObjectId> mayCopy, Runnable proceed) {}
 
-    private final PgMembers members;
-    private final Env env;
+    private final PgPeeringView members;
+    private final PlanDependencies env;
     private final Map<ObjectId, PgShard> pulling = new HashMap<>();
     private final Map<ObjectId, Map<PgShard, EVersion>> pushing = new HashMap<>();
     /** The clones that are being copied, by their heads. */
@@ -57,7 +57,7 @@ public final class RecoveryPlan {
 
     private final TreeMap<PgShard, Backfill> backfills = new TreeMap<>();
 
-    public RecoveryPlan(PgMembers members, Env env) {
+    public RecoveryPlan(PgPeeringView members, PlanDependencies env) {
         this.members = members;
         this.env = env;
     }
@@ -166,8 +166,8 @@ public final class RecoveryPlan {
 
     /**
      * Starts the recovery of an object, or defers it while a clone of the same head is being recovered. The wait lets
-     * one of the two serve as the {@linkplain io.spirula.common.pg.RecoveryBase base} for an incremental push of the
-     * other.
+     * one of the two serve as the {@linkplain io.spirula.common.pg.IncrementalPushBase base} for an incremental push of
+     * the other.
      */
     private void recoverOrDefer(ObjectId object, List<RecoveryStep> steps) {
         ObjectId head = object.withSnap(ObjectId.HEAD);

@@ -1,7 +1,7 @@
 package io.spirula.osd.recovery;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.ShardPgId;
 import java.util.TreeMap;
@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * copied at a time. Changed options take effect immediately.
  */
 public final class RecoveryResources {
-    private final LiveSettings<RecoverySettings> settings;
+    private final ConfigDerivedValue<RecoverySettings> settings;
     private final AsyncReserver<ShardPgId> local;
     private final AsyncReserver<ShardPgId> remote;
     private final AsyncReserver<ShardPgId> counts;
@@ -24,7 +24,7 @@ public final class RecoveryResources {
      * @param rotating whether the store is on a rotational disk
      */
     public RecoveryResources(Config config, Reactor reactor, boolean rotating) {
-        settings = LiveSettings.of(config, c -> RecoverySettings.of(c, rotating));
+        settings = ConfigDerivedValue.of(config, c -> RecoverySettings.of(c, rotating));
         local = new AsyncReserver<>(reactor, settings().maxBackfills());
         remote = new AsyncReserver<>(reactor, settings().maxBackfills());
         counts = new AsyncReserver<>(reactor, 1);

@@ -71,13 +71,13 @@ public final class RecoveryThrottle {
     private long asleepNanos;
     private boolean clientsKnown;
     private long lastClientNanos;
-    private @Nullable Round round;
+    private @Nullable ThrottledRecoveryBatch round;
 
     /**
      * A batch of objects whose recovery starts together while recovery is slowed down for clients. A pause follows each
      * batch.
      */
-    private static final class Round {
+    private static final class ThrottledRecoveryBatch {
         private final long beganNanos;
         private final Reactor.Timer timeout;
         /**
@@ -89,7 +89,7 @@ public final class RecoveryThrottle {
         private int objectsLeft;
         private long bytesLeft = ROUND_BYTES;
 
-        Round(long beganNanos, int objectsLeft, Reactor.Timer timeout) {
+        ThrottledRecoveryBatch(long beganNanos, int objectsLeft, Reactor.Timer timeout) {
             this.beganNanos = beganNanos;
             this.objectsLeft = objectsLeft;
             this.timeout = timeout;
@@ -201,7 +201,7 @@ public final class RecoveryThrottle {
             task.run();
             return;
         }
-        Round now = round;
+        ThrottledRecoveryBatch now = round;
         if (now != null) {
             now.settledNanos += took + rest;
         }
@@ -223,7 +223,7 @@ public final class RecoveryThrottle {
     /** Returns how many more objects may start recovery now. */
     private int freeSlots() {
         int slots = settings.get().maxActive() - active;
-        Round now = round;
+        ThrottledRecoveryBatch now = round;
         if (now == null) {
             // With pauses, the next round has its own limit, and objects that are overdue do not delay it.
             boolean isLimited = hasClients() && !yields() && objectBytes > 0;
@@ -244,7 +244,7 @@ public final class RecoveryThrottle {
     private void run() {
         scheduled = false;
         while (sleep == null && !waitingPgs.isEmpty() && freeSlots() > 0) {
-            Round now = yields() && round == null ? beginRound() : round;
+            ThrottledRecoveryBatch now = yields() && round == null ? beginRound() : round;
             int before = active;
             RecoveringPg next = waitingPgs.removeFirst();
             long bytes = next.start(Math.min(freeSlots(), settings.get().maxSingleStart()));
@@ -261,19 +261,20 @@ public final class RecoveryThrottle {
         }
     }
 
-    private Round beginRound() {
+    private ThrottledRecoveryBatch beginRound() {
         Reactor.Timer timeout = reactor.schedule(ROUND_TIMEOUT, () -> {
             overdue = active;
             endRound();
             schedule();
         });
-        Round now = new Round(reactor.clock().nanoTime(), settings.get().maxPushObjects(), timeout);
+        ThrottledRecoveryBatch now = new ThrottledRecoveryBatch(
+                reactor.clock().nanoTime(), settings.get().maxPushObjects(), timeout);
         round = now;
         return now;
     }
 
     private void endRound() {
-        Round over = round;
+        ThrottledRecoveryBatch over = round;
         if (over != null) {
             over.timeout.cancel();
             round = null;

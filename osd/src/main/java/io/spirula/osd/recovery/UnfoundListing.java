@@ -11,7 +11,7 @@ import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.dump.PgDump;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgPeeringView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -32,7 +32,7 @@ public final class UnfoundListing {
      * @param search the JSON fields that describe the search for the objects
      * @throws CommandException if the offset is malformed
      */
-    public static Json of(PgMembers members, @Nullable String offset, Json search) {
+    public static Json of(PgPeeringView members, @Nullable String offset, Json search) {
         ObjectId after = offset == null ? ObjectId.MIN : read(offset);
         TreeSet<ObjectId> unfound = new TreeSet<>(members.unfound().objects());
         List<Object> objects = new ArrayList<>();

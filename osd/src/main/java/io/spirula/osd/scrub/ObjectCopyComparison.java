@@ -11,7 +11,7 @@ import io.spirula.common.pg.scrub.InconsistentObject.Shard;
 import io.spirula.common.pg.scrub.ScrubObject;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.ShardPosition;
+import io.spirula.osd.backend.ShardPositionAttribute;
 import io.spirula.osd.layout.ParityContributionDigests;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * them, and the authoritative copy.
  */
 final class ObjectCopyComparison {
-    private static final class Copy {
+    private static final class ReplicaOrShard {
         final PgShard shard;
         final @Nullable ScrubObject found;
         /** The digests of this data shard's contributions to the coding shards; null if they are not known. */
@@ -45,7 +45,7 @@ final class ObjectCopyComparison {
         @Nullable
         ObjectInfo info;
 
-        Copy(PgShard shard, @Nullable ScrubObject found, @Nullable Bytes shares, long errors) {
+        ReplicaOrShard(PgShard shard, @Nullable ScrubObject found, @Nullable Bytes shares, long errors) {
             this.shard = shard;
             this.found = found;
             this.shares = shares;
@@ -56,11 +56,11 @@ final class ObjectCopyComparison {
          * Creates the copy of an erasure-coded shard. Removes the shard-specific attributes, so that the remaining
          * attributes can be compared across shards.
          */
-        static Copy ofShard(PgShard shard, ScrubObject found) {
-            SortedMap<Bytes, Bytes> attributes = ShardPosition.without(found.attributes());
+        static ReplicaOrShard ofShard(PgShard shard, ScrubObject found) {
+            SortedMap<Bytes, Bytes> attributes = ShardPositionAttribute.without(found.attributes());
             Bytes shares = attributes.remove(ParityContributionDigests.ATTRIBUTE);
-            long errors = ShardPosition.isRight(found.attributes(), shard.shard()) ? 0 : Shard.EC_HASH;
-            return new Copy(shard, found.withAttributes(attributes), shares, errors);
+            long errors = ShardPositionAttribute.isRight(found.attributes(), shard.shard()) ? 0 : Shard.EC_HASH;
+            return new ReplicaOrShard(shard, found.withAttributes(attributes), shares, errors);
         }
 
         boolean has(long error) {
@@ -68,16 +68,16 @@ final class ObjectCopyComparison {
         }
     }
 
-    private final ScrubComparison scrub;
+    private final ScrubMapComparison scrub;
     private final ObjectId object;
     private final ScrubFindings findings;
-    private final List<Copy> copies = new ArrayList<>();
+    private final List<ReplicaOrShard> copies = new ArrayList<>();
     private long differences;
     /** True if the coding shards do not match the data shards. */
     private boolean mismatch;
 
     ObjectCopyComparison(
-            ScrubComparison scrub,
+            ScrubMapComparison scrub,
             ObjectId object,
             SortedMap<PgShard, @Nullable ScrubObject> found,
             ScrubFindings findings) {
@@ -87,12 +87,12 @@ final class ObjectCopyComparison {
         boolean areCopies = scrub.redundancy().isReplicated();
         found.forEach((shard, copy) -> copies.add(
                 areCopies || copy == null
-                        ? new Copy(shard, copy, null, copy == null ? Shard.MISSING : 0)
-                        : Copy.ofShard(shard, copy)));
+                        ? new ReplicaOrShard(shard, copy, null, copy == null ? Shard.MISSING : 0)
+                        : ReplicaOrShard.ofShard(shard, copy)));
     }
 
     void run(Instant now) {
-        Copy chosen = choose();
+        ReplicaOrShard chosen = choose();
         if (chosen == null) {
             count();
             line("soid " + object + " : failed to pick suitable object info");
@@ -101,7 +101,7 @@ final class ObjectCopyComparison {
             if (digestIsWrong) {
                 line("soid " + object + " : repairing object info data_digest");
             }
-            for (Copy copy : copies) {
+            for (ReplicaOrShard copy : copies) {
                 compare(chosen, copy, digestIsWrong);
             }
             // A shard of another version is known to be the wrong one.
@@ -135,7 +135,7 @@ final class ObjectCopyComparison {
         PgShard wanted = repair == null || repair.isRemoval()
                 ? scrub.self()
                 : repair.good().last();
-        for (Copy copy : copies) {
+        for (ReplicaOrShard copy : copies) {
             if (copy.found != null && copy.shard.equals(wanted)) {
                 findings.authoritative.put(object, new ScrubFindings.AuthoritativeCopy(copy.shard, copy.found));
             }
@@ -154,11 +154,11 @@ final class ObjectCopyComparison {
      * Selects the authoritative copy of the object: one without errors, of the newest version, with the most digests,
      * preferably the primary's. Null if there is none. Source: be_select_auth_object.
      */
-    private @Nullable Copy choose() {
-        List<Copy> primaryFirst = new ArrayList<>(copies);
+    private @Nullable ReplicaOrShard choose() {
+        List<ReplicaOrShard> primaryFirst = new ArrayList<>(copies);
         primaryFirst.sort((a, b) -> Boolean.compare(b.shard.equals(scrub.self()), a.shard.equals(scrub.self())));
-        Copy best = null;
-        for (Copy copy : primaryFirst) {
+        ReplicaOrShard best = null;
+        for (ReplicaOrShard copy : primaryFirst) {
             if (copy.found == null) {
                 continue;
             }
@@ -174,18 +174,18 @@ final class ObjectCopyComparison {
         return best;
     }
 
-    private static boolean isNewer(Copy copy, Copy than) {
+    private static boolean isNewer(ReplicaOrShard copy, ReplicaOrShard than) {
         int c = infoOf(copy).version().compareTo(infoOf(than).version());
         return c > 0 || c == 0 && digests(copy) > digests(than);
     }
 
-    private static int digests(Copy copy) {
+    private static int digests(ReplicaOrShard copy) {
         ObjectInfo info = infoOf(copy);
         return (info.hasFlag(ObjectInfo.FLAG_DATA_DIGEST) ? 1 : 0)
                 + (info.hasFlag(ObjectInfo.FLAG_OMAP_DIGEST) ? 1 : 0);
     }
 
-    private static ObjectInfo infoOf(Copy copy) {
+    private static ObjectInfo infoOf(ReplicaOrShard copy) {
         return Objects.requireNonNull(copy.info);
     }
 
@@ -193,7 +193,7 @@ final class ObjectCopyComparison {
      * Finds the errors that one copy shows without comparison: read errors, a missing or corrupt object info or snap
      * set, and a wrong size.
      */
-    private void examine(Copy copy, ScrubObject found, StringJoiner complaint) {
+    private void examine(ReplicaOrShard copy, ScrubObject found, StringJoiner complaint) {
         if (found.errors().read()) {
             copy.errors |= Shard.READ;
             complaint.add("candidate had a read error");
@@ -239,10 +239,10 @@ final class ObjectCopyComparison {
      * Returns whether an object's coding shards are consistent with its data shards. Also true if some shard has no
      * digest, so that this cannot be checked.
      */
-    private boolean belongTogether(Copy chosen) {
+    private boolean belongTogether(ReplicaOrShard chosen) {
         Map<PgShard, Integer> digests = new TreeMap<>();
         Map<PgShard, Bytes> shares = new TreeMap<>();
-        for (Copy copy : copies) {
+        for (ReplicaOrShard copy : copies) {
             Integer digest = copy.found == null || copy.errors != 0 ? null : copy.found.digest();
             if (digest == null) {
                 return true;
@@ -269,7 +269,7 @@ final class ObjectCopyComparison {
      * Returns whether all copies have the same data with valid store checksums, and only the digest in the info
      * differs.
      */
-    private boolean allDisagreeWithTheInfoOnly(Copy chosen) {
+    private boolean allDisagreeWithTheInfoOnly(ReplicaOrShard chosen) {
         ObjectInfo info = infoOf(chosen);
         ScrubObject first = Objects.requireNonNull(chosen.found);
         return copies.size() > 1
@@ -284,7 +284,7 @@ final class ObjectCopyComparison {
                                 && first.attributes().equals(c.found.attributes()));
     }
 
-    private void compare(Copy chosen, Copy copy, boolean digestIsWrong) {
+    private void compare(ReplicaOrShard chosen, ReplicaOrShard copy, boolean digestIsWrong) {
         if (copy.found == null) {
             line("shard " + copy.shard + " " + object + " : missing");
             return;
@@ -304,7 +304,12 @@ final class ObjectCopyComparison {
      * Compares a copy's data and omap digests with those of the authoritative copy and of its object info, and records
      * the mismatches. Source, also for the next method: be_compare_scrub_objects.
      */
-    private void digests(Copy chosen, Copy copy, ScrubObject found, boolean digestIsWrong, StringJoiner complaint) {
+    private void digests(
+            ReplicaOrShard chosen,
+            ReplicaOrShard copy,
+            ScrubObject found,
+            boolean digestIsWrong,
+            StringJoiner complaint) {
         ScrubObject right = Objects.requireNonNull(chosen.found);
         ObjectInfo info = infoOf(chosen);
         Integer data = scrub.redundancy().isReplicated() ? found.digest() : null;
@@ -329,7 +334,7 @@ final class ObjectCopyComparison {
         }
     }
 
-    private void metadata(Copy chosen, Copy copy, ScrubObject found, StringJoiner complaint) {
+    private void metadata(ReplicaOrShard chosen, ReplicaOrShard copy, ScrubObject found, StringJoiner complaint) {
         ScrubObject right = Objects.requireNonNull(chosen.found);
         ObjectInfo info = infoOf(chosen);
         Predicate<Bytes> differs = name ->
@@ -386,7 +391,7 @@ final class ObjectCopyComparison {
 
     private long shardErrors() {
         long all = 0;
-        for (Copy copy : copies) {
+        for (ReplicaOrShard copy : copies) {
             all |= copy.errors;
         }
         return all;
@@ -394,7 +399,7 @@ final class ObjectCopyComparison {
 
     /** Counts one error for each copy that has any, and one for copies that differ. */
     private void count() {
-        for (Copy copy : copies) {
+        for (ReplicaOrShard copy : copies) {
             count(copy.errors, Shard.DEEP);
         }
         count(differences, InconsistentObject.DEEP);
@@ -408,9 +413,9 @@ final class ObjectCopyComparison {
         }
     }
 
-    private InconsistentObject report(@Nullable Copy chosen) {
+    private InconsistentObject report(@Nullable ReplicaOrShard chosen) {
         SortedMap<PgShard, Shard> shards = new TreeMap<>();
-        for (Copy copy : copies) {
+        for (ReplicaOrShard copy : copies) {
             shards.put(copy.shard, new Shard(copy.errors, copy.shard.equals(scrub.self()), copy.found, copy == chosen));
         }
         long version = chosen == null ? 0 : infoOf(chosen).userVersion();
@@ -421,7 +426,7 @@ final class ObjectCopyComparison {
      * Records the data and omap digests that should be written to the object info, because they are absent or wrong
      * there. Source of the conditions: be_compare_scrubmaps.
      */
-    private void noteDigests(Copy chosen, boolean digestIsWrong, Instant now) {
+    private void noteDigests(ReplicaOrShard chosen, boolean digestIsWrong, Instant now) {
         ObjectInfo info = infoOf(chosen);
         ScrubObject found = Objects.requireNonNull(chosen.found);
         boolean lacksData = scrub.redundancy().isReplicated()
@@ -445,7 +450,7 @@ final class ObjectCopyComparison {
      *
      * <p>If erasure-coded shards do not match each other, {@link EcShardRepair} finds the wrong one.
      */
-    private ScrubFindings.@Nullable Repair repair(@Nullable Copy chosen) {
+    private ScrubFindings.@Nullable Repair repair(@Nullable ReplicaOrShard chosen) {
         PgLogEntry latest = scrub.latest().apply(object);
         boolean someLackIt = copies.stream().anyMatch(c -> c.found == null);
         boolean deleted = latest != null && latest.isDelete();
@@ -461,11 +466,13 @@ final class ObjectCopyComparison {
         if (latest != null && latest.version().compareTo(version) > 0) {
             return null; // all copies are older than the last write
         }
-        Map<Content, TreeSet<PgShard>> contents = new TreeMap<>();
-        for (Copy copy : copies) {
+        Map<CopyFingerprint, TreeSet<PgShard>> contents = new TreeMap<>();
+        for (ReplicaOrShard copy : copies) {
             if (copy.found != null && copy.errors == 0 && infoOf(copy).version().equals(version)) {
                 contents.computeIfAbsent(
-                                Content.of(copy.found, scrub.redundancy().isReplicated()), c -> new TreeSet<>())
+                                CopyFingerprint.of(
+                                        copy.found, scrub.redundancy().isReplicated()),
+                                c -> new TreeSet<>())
                         .add(copy.shard);
             }
         }
@@ -479,24 +486,31 @@ final class ObjectCopyComparison {
         return new ScrubFindings.Repair(object, version, good, bad, shards(c -> c.found == null));
     }
 
-    private TreeSet<PgShard> shards(Predicate<Copy> which) {
+    private TreeSet<PgShard> shards(Predicate<ReplicaOrShard> which) {
         return copies.stream().filter(which).map(c -> c.shard).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The digests, size and attributes of one copy of an object, by which a scrub finds the copies that agree. */
-    private record Content(int digest, int omapDigest, long size, Bytes attributes) implements Comparable<Content> {
+    private record CopyFingerprint(int digest, int omapDigest, long size, Bytes attributes)
+            implements Comparable<CopyFingerprint> {
         /**
          * Returns the comparable content of a scrubbed copy.
          *
          * @param areCopies whether the pool is replicated. Erasure-coded shards differ in data and size, so those are
          *     left out.
          */
-        static Content of(ScrubObject found, boolean areCopies) {
+        static CopyFingerprint of(ScrubObject found, boolean areCopies) {
             Integer digest = areCopies ? found.digest() : null;
             Integer omap = found.omapDigest();
             ScrubObject only = new ScrubObject(
-                    0, false, found.attributes(), null, null, ScrubObject.Errors.NONE, ScrubObject.Omap.NONE);
-            return new Content(
+                    0,
+                    false,
+                    found.attributes(),
+                    null,
+                    null,
+                    ScrubObject.LocalScrubErrors.NONE,
+                    ScrubObject.OmapSizeStats.NONE);
+            return new CopyFingerprint(
                     digest == null ? 0 : digest,
                     omap == null ? 0 : omap,
                     areCopies ? found.size() : 0,
@@ -504,7 +518,7 @@ final class ObjectCopyComparison {
         }
 
         @Override
-        public int compareTo(Content other) {
+        public int compareTo(CopyFingerprint other) {
             int c = Integer.compare(digest, other.digest);
             c = c != 0 ? c : Integer.compare(omapDigest, other.omapDigest);
             c = c != 0 ? c : Long.compare(size, other.size);

@@ -1,7 +1,7 @@
 package io.spirula.osd.scrub;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import java.util.EnumMap;
 
 /**
@@ -9,12 +9,12 @@ import java.util.EnumMap;
  * a replica. Ceph: OSDService's scrubs_local and scrubs_remote.
  */
 public final class OsdScrubResources {
-    private final LiveSettings<ScrubSettings> settings;
+    private final ConfigDerivedValue<ScrubSettings> settings;
     private final EnumMap<Role, Integer> taken = new EnumMap<>(Role.class);
     private long shardsRepaired;
 
     public OsdScrubResources(Config config) {
-        settings = LiveSettings.of(config, ScrubSettings::of);
+        settings = ConfigDerivedValue.of(config, ScrubSettings::of);
     }
 
     public ScrubSettings settings() {

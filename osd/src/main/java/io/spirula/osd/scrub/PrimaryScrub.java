@@ -250,7 +250,7 @@ final class PrimaryScrub {
         if (!(state instanceof ScrubState.WaitReplicas s) || !s.awaited().isEmpty()) {
             return;
         }
-        ScrubComparison comparison = new ScrubComparison(
+        ScrubMapComparison comparison = new ScrubMapComparison(
                 pg.id(),
                 pg.self(),
                 plan,

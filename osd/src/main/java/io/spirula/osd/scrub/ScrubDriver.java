@@ -8,14 +8,14 @@ import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.pg.OsdRepScrub;
 import io.spirula.common.message.pg.OsdRepScrubMap;
 import io.spirula.common.message.pg.OsdScrubReserve;
+import io.spirula.common.pg.LastScrubStamps;
 import io.spirula.common.pg.ObjectStats.Counter;
-import io.spirula.common.pg.PgScrubTrimStats;
-import io.spirula.common.pg.PgScrubTrimStats.NextScrub;
-import io.spirula.common.pg.PgScrubTrimStats.ScrubScheduleStatus;
+import io.spirula.common.pg.PgScrubAndSnapTrimStats;
+import io.spirula.common.pg.PgScrubAndSnapTrimStats.NextScrub;
+import io.spirula.common.pg.PgScrubAndSnapTrimStats.ScrubScheduleStatus;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
-import io.spirula.common.pg.ScrubHistory;
-import io.spirula.common.pg.scrub.ScrubListing;
+import io.spirula.common.pg.scrub.ScrubResultPage;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PgWriteReplicator;
@@ -23,7 +23,7 @@ import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.recovery.RecoveryDriver;
 import io.spirula.osd.store.StoreException;
@@ -54,7 +54,7 @@ public final class ScrubDriver {
     private @Nullable ScrubFlags wanted;
     private @Nullable ScrubRun run;
     private Instant notBefore = Instant.EPOCH;
-    private PgScrubTrimStats.ObjectsProcessed lastScrub = PgScrubTrimStats.ObjectsProcessed.NONE;
+    private PgScrubAndSnapTrimStats.ObjectsProcessed lastScrub = PgScrubAndSnapTrimStats.ObjectsProcessed.NONE;
     private boolean failedRepair;
     private boolean checkAfterRecovery;
 
@@ -64,7 +64,7 @@ public final class ScrubDriver {
         this.writes = writes;
         this.recovery = recovery;
         replica = new ReplicaScrub(pg, scrubs, this::enqueue);
-        results = new ScrubResultStore(pg.store(), pg.collection(), PgMeta.objectOf(pg.id()));
+        results = new ScrubResultStore(pg.store(), pg.collection(), PgMetaObject.objectOf(pg.id()));
         repair = new ScrubRepair(pg, recovery);
     }
 
@@ -97,8 +97,8 @@ public final class ScrubDriver {
         Duration longest =
                 pool == null ? Duration.ZERO : scrubs.settings().times().longest(pool, deep);
         Instant last = pg.osd().clock().now().minus(age.isZero() ? longest : age);
-        ScrubHistory h = history();
-        ScrubHistory changed = new ScrubHistory(
+        LastScrubStamps h = history();
+        LastScrubStamps changed = new LastScrubStamps(
                 h.lastScrub(), last, h.lastDeepScrub(), deep ? last : h.lastDeepScrubStamp(), h.lastCleanScrubStamp());
         pg.submit(
                 t -> pg.members().scrubbed(changed, pg.members().info().stats().stats(), t));
@@ -106,7 +106,7 @@ public final class ScrubDriver {
         return last;
     }
 
-    public ScrubHistory history() {
+    public LastScrubStamps history() {
         return pg.members().info().history().scrub();
     }
 
@@ -172,7 +172,8 @@ public final class ScrubDriver {
         if (current != null
                 && pool != null
                 && !current.plan().required()
-                && !ScrubSchedule.mayScrub(pg.osd().map(), pool, current.plan().deep())) {
+                && !ScrubSchedulePolicy.mayScrub(
+                        pg.osd().map(), pool, current.plan().deep())) {
             current.abort();
         }
     }
@@ -182,7 +183,7 @@ public final class ScrubDriver {
         scrubs.release(OsdScrubResources.Role.PRIMARY);
         ScrubFlags plan = ended.scrub().plan();
         if (complete) {
-            lastScrub = new PgScrubTrimStats.ObjectsProcessed(ended.objects(), ended.elapsed());
+            lastScrub = new PgScrubAndSnapTrimStats.ObjectsProcessed(ended.objects(), ended.elapsed());
             conclude(plan, ended.finish());
         } else {
             notBefore = pg.osd().clock().now().plus(PAUSE);
@@ -287,9 +288,9 @@ public final class ScrubDriver {
 
     /** Returns a page of the inconsistent objects that the last scrub found. Source: PrimaryLogPG::do_scrub_ls. */
     public OpExecution.OpResult list(ObjectOp op) {
-        ScrubListing.Request request;
+        ScrubResultPage.Request request;
         try {
-            request = ScrubListing.Request.CODEC.fromBytes(op.input());
+            request = ScrubResultPage.Request.CODEC.fromBytes(op.input());
         } catch (MalformedInput e) {
             return OpExecution.OpResult.failed(Errno.EINVAL);
         }
@@ -300,7 +301,7 @@ public final class ScrubDriver {
             return OpExecution.OpResult.failed(Errno.ENOENT);
         }
         try {
-            return new OpExecution.OpResult(0, ScrubListing.CODEC.toBytes(results.list(request, pg.interval())));
+            return new OpExecution.OpResult(0, ScrubResultPage.CODEC.toBytes(results.list(request, pg.interval())));
         } catch (StoreException e) {
             return OpExecution.OpResult.failed(Errno.EIO);
         }
@@ -322,8 +323,8 @@ public final class ScrubDriver {
             bits |= PgState.INCONSISTENT | (failedRepair ? PgState.FAILED_REPAIR : 0);
         }
         long state = stats.state() | bits;
-        PgScrubTrimStats.ObjectsProcessed work =
-                run == null ? lastScrub : new PgScrubTrimStats.ObjectsProcessed(run.objects(), lastScrub.took());
+        PgScrubAndSnapTrimStats.ObjectsProcessed work =
+                run == null ? lastScrub : new PgScrubAndSnapTrimStats.ObjectsProcessed(run.objects(), lastScrub.took());
         return stats.with(b -> {
             b.state = state;
             b.activity = b.activity.withScrubs(nextScrub(), work);
@@ -343,7 +344,7 @@ public final class ScrubDriver {
         if (pool == null || !pg.isActive() || !isWhole()) {
             return new NextScrub(ScrubScheduleStatus.NOT_QUEUED, false, Instant.EPOCH, 0);
         }
-        ScrubSchedule times = scrubs.settings().times();
+        ScrubSchedulePolicy times = scrubs.settings().times();
         Instant at = times.due(pg.id().pg(), pool, history()).at();
         boolean deep = hasDeepErrors() || times.isTimeForDeep(pg.id().pg(), pool, history(), at);
         return new NextScrub(ScrubScheduleStatus.SCHEDULED, deep, at, 0);

@@ -8,7 +8,7 @@ import io.spirula.common.pg.scrub.ScrubObject;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.ParityContributionDigests;
-import io.spirula.osd.layout.Redundancy;
+import io.spirula.osd.layout.RedundancyScheme;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
@@ -50,7 +50,7 @@ public final class ScrubMapBuilder {
 
     private final ObjectStore store;
     private final CollectionId collection;
-    private final Redundancy redundancy;
+    private final RedundancyScheme redundancy;
     private final PgShard self;
     private final ScrubRange range;
     private final boolean deep;
@@ -220,9 +220,9 @@ public final class ScrubMapBuilder {
                 attributes.put(ParityContributionDigests.ATTRIBUTE, shares.digests());
             }
             boolean large = omapKeys > limits.largeOmapKeys || omapBytes > limits.largeOmapBytes;
-            ScrubObject.Errors errors = new ScrubObject.Errors(readError, statError, false, false);
-            ScrubObject.Omap omap =
-                    new ScrubObject.Omap(large, large ? omapKeys : 0, large ? omapBytes : 0, omapBytes, omapKeys);
+            ScrubObject.LocalScrubErrors errors = new ScrubObject.LocalScrubErrors(readError, statError, false, false);
+            ScrubObject.OmapSizeStats omap = new ScrubObject.OmapSizeStats(
+                    large, large ? omapKeys : 0, large ? omapBytes : 0, omapBytes, omapKeys);
             found.put(
                     object,
                     new ScrubObject(statError ? -1 : size, false, attributes, digest, omapDigest, errors, omap));

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.scrub.InconsistentObject;
 import io.spirula.common.pg.scrub.InconsistentSnapSet;
-import io.spirula.common.pg.scrub.ScrubListing;
+import io.spirula.common.pg.scrub.ScrubResultPage;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
@@ -106,7 +106,7 @@ public final class ScrubResultStore {
     }
 
     /** Returns one page of the inconsistent objects or snap sets that the last scrub found. */
-    public ScrubListing list(ScrubListing.Request request, int interval) {
+    public ScrubResultPage list(ScrubResultPage.Request request, int interval) {
         Bytes first = request.snapSets() ? SNAP_SETS : OBJECTS;
         Bytes after = first;
         if (!request.afterName().isEmpty()) {
@@ -120,6 +120,6 @@ public final class ScrubResultStore {
                 found.add(value);
             }
         });
-        return new ScrubListing(interval, found);
+        return new ScrubResultPage(interval, found);
     }
 }

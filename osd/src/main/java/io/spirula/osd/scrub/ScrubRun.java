@@ -2,12 +2,12 @@ package io.spirula.osd.scrub;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.pg.LastScrubStamps;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
-import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReader;
 import io.spirula.osd.pgcore.PgContext;
@@ -215,11 +215,11 @@ final class ScrubRun {
         return 1;
     }
 
-    private ScrubHistory finished(boolean wasDeep) {
-        ScrubHistory old = pg.members().info().history().scrub();
+    private LastScrubStamps finished(boolean wasDeep) {
+        LastScrubStamps old = pg.members().info().history().scrub();
         Instant now = pg.osd().clock().now();
         boolean clean = shallow == 0 && (!wasDeep || deep == 0);
-        return new ScrubHistory(
+        return new LastScrubStamps(
                 pg.lastUpdate(),
                 now,
                 wasDeep ? pg.lastUpdate() : old.lastDeepScrub(),

@@ -49,7 +49,7 @@ public record ScrubSettings(
         Duration digestAge,
         long maxObjectSize,
         ScrubMapBuilder.Limits reading,
-        ScrubSchedule times) {
+        ScrubSchedulePolicy times) {
 
     /**
      * Reads the scrub options from the configuration.
@@ -74,7 +74,7 @@ public record ScrubSettings(
                         (int) Math.max(1, config.get(OSD_DEEP_SCRUB_KEYS)),
                         config.get(OSD_DEEP_SCRUB_LARGE_OMAP_OBJECT_KEY_THRESHOLD),
                         config.get(OSD_DEEP_SCRUB_LARGE_OMAP_OBJECT_VALUE_SUM_THRESHOLD)),
-                ScrubSchedule.of(config));
+                ScrubSchedulePolicy.of(config));
     }
 
     /**

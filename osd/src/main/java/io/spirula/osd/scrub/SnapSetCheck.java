@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * PrimaryLogScrub::scrub_snapshot_metadata.
  */
 final class SnapSetCheck {
-    private final ScrubComparison scrub;
+    private final ScrubMapComparison scrub;
     private final ObjectId head;
     private final ScrubFindings findings;
     /** The snap set's clones that have not been found yet, newest first. */
@@ -37,7 +37,7 @@ final class SnapSetCheck {
     private long errors;
     private boolean hasBadClones;
 
-    private SnapSetCheck(ScrubComparison scrub, ObjectId head, ScrubFindings findings) {
+    private SnapSetCheck(ScrubMapComparison scrub, ObjectId head, ScrubFindings findings) {
         this.scrub = scrub;
         this.head = head;
         this.findings = findings;
@@ -49,7 +49,7 @@ final class SnapSetCheck {
      * @param objects the authoritative copy of each object, or the primary's if there is none
      */
     static void run(
-            ScrubComparison scrub,
+            ScrubMapComparison scrub,
             NavigableMap<ObjectId, ScrubFindings.AuthoritativeCopy> objects,
             ScrubFindings findings) {
         SnapSetCheck check = null;

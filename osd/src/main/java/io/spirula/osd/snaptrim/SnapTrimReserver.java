@@ -1,14 +1,14 @@
 package io.spirula.osd.snaptrim;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.recovery.AsyncReserver;
 import java.util.concurrent.Executor;
 
 /** Limits the number of an OSD's PGs that trim snapshots at the same time. Ceph: OSDService::snap_reserver. */
 public final class SnapTrimReserver {
-    private final LiveSettings<SnapTrimSettings> settings;
+    private final ConfigDerivedValue<SnapTrimSettings> settings;
     private final AsyncReserver<ShardPgId> reserver;
 
     /**
@@ -17,7 +17,7 @@ public final class SnapTrimReserver {
      * @param later runs the callbacks of granted reservations, after the current task
      */
     public SnapTrimReserver(Config config, Executor later) {
-        settings = LiveSettings.of(config, SnapTrimSettings::of);
+        settings = ConfigDerivedValue.of(config, SnapTrimSettings::of);
         reserver = new AsyncReserver<>(later, settings.get().maxPgs());
     }
 

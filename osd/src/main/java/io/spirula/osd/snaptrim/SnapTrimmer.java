@@ -1,7 +1,7 @@
 package io.spirula.osd.snaptrim;
 
 import io.spirula.common.maps.OsdMapFlag;
-import io.spirula.common.pg.PgScrubTrimStats;
+import io.spirula.common.pg.PgScrubAndSnapTrimStats;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.IntervalSet;
@@ -295,7 +295,8 @@ public final class SnapTrimmer {
             b.state = state;
             b.snapTrimQueueLength = (int) removed.minus(done).size();
             b.purgedSnaps = removed.isEmpty() ? b.purgedSnaps : done;
-            b.activity = b.activity.withTrimmed(new PgScrubTrimStats.ObjectsProcessed(trimmedObjects, lastDuration));
+            b.activity =
+                    b.activity.withTrimmed(new PgScrubAndSnapTrimStats.ObjectsProcessed(trimmedObjects, lastDuration));
         });
     }
 }

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a read on the reactor needs data that is not in memory; see {@link NonBlockingAttempt}. The store catches
- * it, reads the data on a worker thread, and retries the operation. It has no stack trace.
+ * Thrown when a read on the reactor needs data that is not in memory; see {@link NonBlockingStoreAttempt}. The store
+ * catches it, reads the data on a worker thread, and retries the operation. It has no stack trace.
  */
 public final class CacheMissException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -19,15 +19,15 @@ public final class CacheMissException extends RuntimeException {
      * @param key identifies the read; equal reads have equal keys
      * @param read does the read; runs on any thread and may take long
      */
-    public record RequiredRead(Object key, Supplier<@Nullable Object> read) {}
+    public record DiskReadBeforeRetry(Object key, Supplier<@Nullable Object> read) {}
 
-    public final transient List<RequiredRead> missing;
+    public final transient List<DiskReadBeforeRetry> missing;
 
     public CacheMissException(Object key, Supplier<@Nullable Object> read) {
-        this(List.of(new RequiredRead(key, read)));
+        this(List.of(new DiskReadBeforeRetry(key, read)));
     }
 
-    public CacheMissException(List<RequiredRead> missing) {
+    public CacheMissException(List<DiskReadBeforeRetry> missing) {
         super("not in memory", null, false, false);
         this.missing = missing;
     }
@@ -37,7 +37,7 @@ public final class CacheMissException extends RuntimeException {
      * read from the disk in one batch.
      */
     public static <T> void readAll(Iterable<T> items, Consumer<T> read) {
-        List<RequiredRead> all = null;
+        List<DiskReadBeforeRetry> all = null;
         for (T item : items) {
             try {
                 read.accept(item);

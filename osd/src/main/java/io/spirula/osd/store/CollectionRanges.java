@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * contains it, so collections split and merge without a change to any object.
  */
 public final class CollectionRanges {
-    private final TreeMap<CollectionId, CollectionRange> ranges = new TreeMap<>();
+    private final TreeMap<CollectionId, CollectionHashRange> ranges = new TreeMap<>();
 
     /** The last collection that was looked up, and its range. A write looks the same one up many times. */
     private @Nullable CollectionId lastId;
 
-    private @Nullable CollectionRange lastRange;
+    private @Nullable CollectionHashRange lastRange;
 
     public CollectionRanges copy() {
         CollectionRanges copy = new CollectionRanges();
@@ -38,7 +38,7 @@ public final class CollectionRanges {
     }
 
     /** Returns a collection's range, or null if the collection does not exist. */
-    public @Nullable CollectionRange find(CollectionId id) {
+    public @Nullable CollectionHashRange find(CollectionId id) {
         if (id != lastId) {
             lastRange = ranges.get(id);
             lastId = id;
@@ -51,8 +51,8 @@ public final class CollectionRanges {
      *
      * @throws IllegalStateException if the collection does not exist
      */
-    public CollectionRange range(CollectionId id) {
-        CollectionRange range = find(id);
+    public CollectionHashRange range(CollectionId id) {
+        CollectionHashRange range = find(id);
         if (range == null) {
             throw new IllegalStateException("collection " + id + " does not exist");
         }
@@ -69,7 +69,7 @@ public final class CollectionRanges {
         CollectionRanges now = this;
         for (Transaction.Op op : transaction.ops()) {
             if (op instanceof Transaction.Change(CollectionId collection, ObjectChange change)) {
-                CollectionRange range = now.range(collection);
+                CollectionHashRange range = now.range(collection);
                 require(range, change.object());
                 if (change.changed() != change.object()) {
                     require(range, change.changed());
@@ -81,7 +81,7 @@ public final class CollectionRanges {
         }
     }
 
-    private static void require(CollectionRange range, ObjectId object) {
+    private static void require(CollectionHashRange range, ObjectId object) {
         if (!range.contains(object)) {
             throw new IllegalStateException(
                     "object " + object + " is outside of the range of collection " + range.collection());
@@ -93,7 +93,7 @@ public final class CollectionRanges {
      *
      * @throws IllegalStateException without any effect, if the operation is not possible
      */
-    public List<CollectionRange> apply(Transaction.CollectionOp op) {
+    public List<CollectionHashRange> apply(Transaction.CollectionOp op) {
         try {
             return change(op);
         } finally {
@@ -101,17 +101,17 @@ public final class CollectionRanges {
         }
     }
 
-    private List<CollectionRange> change(Transaction.CollectionOp op) {
+    private List<CollectionHashRange> change(Transaction.CollectionOp op) {
         return switch (op) {
             case Transaction.CreateCollection o -> {
                 if (ranges.containsKey(o.collection())) {
                     throw new IllegalStateException("collection " + o.collection() + " exists already");
                 }
-                add(new CollectionRange(o.collection(), o.bits()));
+                add(new CollectionHashRange(o.collection(), o.bits()));
                 yield List.of();
             }
             case Transaction.RemoveCollection o -> {
-                CollectionRange removed = range(o.collection());
+                CollectionHashRange removed = range(o.collection());
                 ranges.remove(o.collection());
                 yield List.of(removed);
             }
@@ -123,8 +123,8 @@ public final class CollectionRanges {
         };
     }
 
-    private void add(CollectionRange range) {
-        for (CollectionRange other : ranges.values()) {
+    private void add(CollectionHashRange range) {
+        for (CollectionHashRange other : ranges.values()) {
             if (other.overlaps(range)) {
                 throw new IllegalStateException(
                         "collections " + range.collection() + " and " + other.collection() + " would overlap");
@@ -134,9 +134,9 @@ public final class CollectionRanges {
     }
 
     private void split(Transaction.SplitCollection o) {
-        CollectionRange parent = range(o.collection());
-        CollectionRange kept = parent.withBits(parent.bits() + 1);
-        CollectionRange given = new CollectionRange(o.child(), kept.bits());
+        CollectionHashRange parent = range(o.collection());
+        CollectionHashRange kept = parent.withBits(parent.bits() + 1);
+        CollectionHashRange given = new CollectionHashRange(o.child(), kept.bits());
         if (!parent.includes(given) || kept.overlaps(given)) {
             throw new IllegalStateException(o.child() + " is not a half of collection " + o.collection());
         }
@@ -144,12 +144,12 @@ public final class CollectionRanges {
         ranges.put(o.child(), given);
     }
 
-    private List<CollectionRange> resize(Transaction.ResizeCollection o) {
-        CollectionRange before = range(o.collection());
-        CollectionRange after = before.withBits(o.bits());
-        List<CollectionRange> all = new ArrayList<>(List.of(before));
+    private List<CollectionHashRange> resize(Transaction.ResizeCollection o) {
+        CollectionHashRange before = range(o.collection());
+        CollectionHashRange after = before.withBits(o.bits());
+        List<CollectionHashRange> all = new ArrayList<>(List.of(before));
         o.merged().forEach(id -> all.add(range(id)));
-        for (CollectionRange part : o.merged().isEmpty() ? List.<CollectionRange>of() : all) {
+        for (CollectionHashRange part : o.merged().isEmpty() ? List.<CollectionHashRange>of() : all) {
             if (!after.includes(part)) {
                 throw new IllegalStateException(part.collection() + " is not a part of collection " + o.collection());
             }

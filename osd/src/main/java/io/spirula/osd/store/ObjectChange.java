@@ -24,7 +24,7 @@ public sealed interface ObjectChange {
     record Touch(ObjectId object) implements ObjectChange {}
 
     /**
-     * Creates the object if it does not exist, and hints whether later data is worth {@linkplain Compression
+     * Creates the object if it does not exist, and hints whether later data is worth {@linkplain CompressionPolicy
      * compressing}.
      *
      * @param flags Ceph's CEPH_OSD_ALLOC_HINT_FLAG_*

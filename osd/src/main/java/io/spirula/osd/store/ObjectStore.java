@@ -234,7 +234,7 @@ public interface ObjectStore extends AutoCloseable {
     /**
      * Returns the use of the disk, with all transactions that were submitted. The call is cheap enough for each write.
      */
-    Usage usage();
+    DiskSpaceUsage usage();
 
     /** Returns the space of each pool that has data or omaps here, by the pool's id. */
     SortedMap<Long, PoolUsage> poolUsage();
@@ -244,7 +244,7 @@ public interface ObjectStore extends AutoCloseable {
      *
      * @param ofPool returns the compression for a pool's id. The store calls it for each write
      */
-    default void compress(LongFunction<Compression> ofPool) {}
+    default void compress(LongFunction<CompressionPolicy> ofPool) {}
 
     /**
      * Sets the predicate for pools that have reached their byte quota. The store soon compacts their omaps, so that
@@ -314,7 +314,7 @@ public interface ObjectStore extends AutoCloseable {
      *     one
      * @param compressedBytes the length of all compressed data
      */
-    record Usage(
+    record DiskSpaceUsage(
             long totalBytes,
             long availableBytes,
             long dataBytes,

@@ -21,7 +21,7 @@ public final class TransactionBacklog {
         public final Transaction transaction;
         public final Runnable committed;
         private final Set<CollectionId> collections;
-        public NonBlockingAttempt attempt = NonBlockingAttempt.FIRST;
+        public NonBlockingStoreAttempt attempt = NonBlockingStoreAttempt.FIRST;
         /** Whether another thread is reading data that this transaction needs. */
         public boolean reading;
 

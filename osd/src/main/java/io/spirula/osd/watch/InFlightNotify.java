@@ -31,9 +31,9 @@ final class InFlightNotify {
      * @param version the object's user version
      * @param notifier the notifying client's global id
      */
-    record Contents(long id, long cookie, long version, long notifier, Bytes payload) {}
+    record NotifyMessageFields(long id, long cookie, long version, long notifier, Bytes payload) {}
 
-    private final Contents contents;
+    private final NotifyMessageFields contents;
     private final Connection client;
     private final Consumer<InFlightNotify> ended;
     private final LinkedHashSet<Watch> awaited = new LinkedHashSet<>();
@@ -42,7 +42,7 @@ final class InFlightNotify {
     private boolean over;
     private final List<Runnable> releases = new ArrayList<>(1);
 
-    InFlightNotify(Contents contents, Connection client, Consumer<InFlightNotify> ended) {
+    InFlightNotify(NotifyMessageFields contents, Connection client, Consumer<InFlightNotify> ended) {
         this.contents = contents;
         this.client = client;
         this.ended = ended;

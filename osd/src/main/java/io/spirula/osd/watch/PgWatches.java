@@ -76,7 +76,7 @@ public final class PgWatches implements WatchRegistry {
                 case WatchEffect.Ping e ->
                     find(context.id(), e.cookie(), client).ifPresent(Watch::pinged);
                 case WatchEffect.Notify e -> notify(from, client, context, e);
-                case WatchEffect.Acknowledge e -> acknowledge(from, context.id(), client, e);
+                case WatchEffect.NotifyAck e -> acknowledge(from, context.id(), client, e);
             }
         }
     }
@@ -103,7 +103,7 @@ public final class PgWatches implements WatchRegistry {
                     .timeOut();
         }
         InFlightNotify notification = new InFlightNotify(
-                new InFlightNotify.Contents(
+                new InFlightNotify.NotifyMessageFields(
                         e.notifyId(), e.cookie(), context.userVersion(), client.number(), e.payload()),
                 from,
                 ended -> notifications.remove(ended.id()));
@@ -111,7 +111,7 @@ public final class PgWatches implements WatchRegistry {
         notification.begin(of(context.id()), Duration.ofSeconds(e.timeoutSeconds()), osd.reactor());
     }
 
-    private void acknowledge(Connection from, ObjectId object, EntityId client, WatchEffect.Acknowledge e) {
+    private void acknowledge(Connection from, ObjectId object, EntityId client, WatchEffect.NotifyAck e) {
         if (e.watchCookie() != 0) {
             find(object, e.watchCookie(), client).ifPresent(watch -> watch.acknowledged(from, e.notifyId(), e.reply()));
             return;

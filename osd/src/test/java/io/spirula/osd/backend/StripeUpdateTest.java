@@ -158,7 +158,8 @@ class StripeUpdateTest {
                 }
             }
             PreWriteObjectState old = new PreWriteObjectState(was.length, new TreeMap<>(), data);
-            UndoableWrite write = UndoableWrite.of(new EVersion(1, 1), encoded.get(shard), Map.of(OBJECT, old));
+            RollbackableShardWrite write =
+                    RollbackableShardWrite.of(new EVersion(1, 1), encoded.get(shard), Map.of(OBJECT, old));
             Map<ObjectId, byte[]> objects = new HashMap<>(Map.of(OBJECT, was));
             write.changes().forEach(change -> applyTo(objects, change));
             write.undo().forEach(change -> applyTo(objects, change));

@@ -2,7 +2,7 @@ package io.spirula.osd.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ class OsdMainTest {
     private int mkfs() {
         String cluster = "--fsid=d477199e-4e1a-4087-9961-e4c629dd681b";
         String data = "--osd-data=" + temporary.resolve("osd");
-        return OsdMain.run(List.of("--mkfs", "-i", "0", "-c", "/dev/null", cluster, data), DaemonLog.NONE);
+        return OsdMain.run(List.of("--mkfs", "-i", "0", "-c", "/dev/null", cluster, data), DaemonLogControl.NONE);
     }
 
     @Test
@@ -37,11 +37,11 @@ class OsdMainTest {
     void theMetadataNamesTheDisksOfTheDatabase() throws IOException {
         Path directory = Files.createDirectory(temporary.resolve("osd"));
         Path database = Files.createDirectory(temporary.resolve("fast"));
-        assertThat(StoreMetadata.read(directory, BlockDevice.UNKNOWN)).doesNotContainKey("bluefs_db_devices");
+        assertThat(OsdStoreMetadataReport.read(directory, BlockDevice.UNKNOWN)).doesNotContainKey("bluefs_db_devices");
         Files.createSymbolicLink(directory.resolve("block.db"), database);
 
         assertThat(mkfs()).isZero();
-        assertThat(StoreMetadata.read(directory, BlockDevice.UNKNOWN))
+        assertThat(OsdStoreMetadataReport.read(directory, BlockDevice.UNKNOWN))
                 .containsEntry(
                         "bluefs_db_devices",
                         String.join(",", BlockDevice.under(database).disks()));

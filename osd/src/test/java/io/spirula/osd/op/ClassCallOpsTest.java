@@ -11,14 +11,14 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.op.ObjectOp;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethod.Result;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.cls.ClassMethodLimits;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.ObjectClassRegistry;
@@ -114,10 +114,10 @@ class ClassCallOpsTest {
                 fast.classes(),
                 true,
                 0,
-                PoolSnapshots.NONE,
+                PoolSnapState.NONE,
                 fast.watchers(),
                 CopySourceReader.NONE);
-        OpOrigin source = new OpOrigin(ReqId.NONE, EntityAddr.NONE, SingleObjectFixture.NOW);
+        ClientRequestOrigin source = new ClientRequestOrigin(ReqId.NONE, EntityAddr.NONE, SingleObjectFixture.NOW);
         OpExecution x = new OpExecution(slow, object.contexts.load(SingleObjectFixture.ID), source, List.of(op));
         x.run(() -> {});
         while (!x.hasEnded()) {
@@ -154,7 +154,7 @@ class ClassCallOpsTest {
         assertThat(resultOf(Set.of(READ), (o, input) -> {
                     try {
                         o.writeFull(input);
-                    } catch (ClassException e) {
+                    } catch (ClassMethodException e) {
                         return Result.OK; // does not help
                     }
                     return Result.OK;
@@ -204,7 +204,7 @@ class ClassCallOpsTest {
                 }))
                 .isEqualTo(-Errno.EIO);
         assertThat(resultOf(Set.of(READ), (o, input) -> {
-                    throw new ClassException(Errno.EBUSY);
+                    throw new ClassMethodException(Errno.EBUSY);
                 }))
                 .isEqualTo(-Errno.EBUSY);
         assertThat(resultOf(Set.of(READ), (o, input) -> Result.of(new Decoder(input).bytes())))
@@ -252,7 +252,7 @@ class ClassCallOpsTest {
     void theTimeOfAMethodCountsAsWork() {
         SingleObjectFixture object = with(Set.of(ClassMethod.Flag.READ), (context, input) -> ClassMethod.Result.OK);
         long[] work = {0};
-        object.cost = new RequestCost() {
+        object.cost = new RequestCostAccount() {
             @Override
             public void work(long bytes) {
                 work[0] += bytes;

@@ -137,7 +137,7 @@ class CopyTest {
     @EnumSource
     void everyOperationStaysWithinItsDeclaredScope(OsdOpCode code) {
         copy.run(writeFull("data"));
-        ObjectOpArgs zeros = ObjectOpArgs.decode(code.code(), new Decoder(ObjectOpArgs.Raw.NONE.bytes()));
+        ObjectOpArgs zeros = ObjectOpArgs.decode(code.code(), new Decoder(ObjectOpArgs.UndecodedArgs.NONE.bytes()));
 
         OpExecution execution =
                 copy.run(new ObjectOp(code, zeros, from("source", 0).input())).execution();

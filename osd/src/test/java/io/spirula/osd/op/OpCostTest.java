@@ -12,7 +12,7 @@ import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.WatchInfo;
 import io.spirula.common.types.EntityAddr;
@@ -138,7 +138,7 @@ class OpCostTest {
     @Test
     void aKeyThatKeepsTooMuchCannotNotify() {
         object.run(SingleObjectFixture.write(0, "x"));
-        object.cost = new RequestCost() {
+        object.cost = new RequestCostAccount() {
             @Override
             public boolean mayKeep(long bytes) {
                 return false;
@@ -254,7 +254,7 @@ class OpCostTest {
     @Test
     void aNotificationCountsAsMemoryWhileItsWriteIsInFlight() {
         long[] allocated = {0};
-        object.cost = new RequestCost() {
+        object.cost = new RequestCostAccount() {
             @Override
             public void allocate(long bytes) {
                 allocated[0] += bytes;

@@ -324,7 +324,7 @@ class OpExecutionTest {
 
     @Test
     void unknownOperationsAreNotSupported() {
-        assertThat(object.result(new ObjectOp(0x2fff, 0, ObjectOpArgs.Raw.NONE, Bytes.EMPTY)))
+        assertThat(object.result(new ObjectOp(0x2fff, 0, ObjectOpArgs.UndecodedArgs.NONE, Bytes.EMPTY)))
                 .isEqualTo(-Errno.EOPNOTSUPP);
         assertThat(object.result(SingleObjectFixture.call("lock", "lock", Bytes.EMPTY)))
                 .isEqualTo(-Errno.EOPNOTSUPP);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.types.EntityName;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,7 @@ class OpLimitsTest {
 
     @Test
     void eachOptionSetsItsLimitImmediately() {
-        LiveSettings<OpLimits> limits = LiveSettings.of(config, OpLimits::of);
+        ConfigDerivedValue<OpLimits> limits = ConfigDerivedValue.of(config, OpLimits::of);
         config.set("osd_max_write_size", "4");
         config.set("osd_max_object_size", "1001");
         config.set("osd_max_object_name_len", "1002");

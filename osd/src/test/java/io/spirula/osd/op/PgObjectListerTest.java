@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.event.EventObjectNames;
+import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
@@ -54,7 +54,7 @@ class PgObjectListerTest {
             missing.put(neighbour(name), true);
         }
         missing.put(ObjectId.head(1, Bytes.EMPTY, Bytes.of("later"), Bytes.of("d"), 7), true);
-        missing.put(ObjectId.head(1, EventObjectNames.NAMESPACE, Bytes.of("key"), Bytes.of("event"), 7), true);
+        missing.put(ObjectId.head(1, WriteEventObjectNames.NAMESPACE, Bytes.of("key"), Bytes.of("event"), 7), true);
         OpExecution.OpResult listing =
                 new PgObjectLister(object.environment, new PgId(1, 0), 1, missing).list(op, Bytes.wrap(new byte[] {1}));
         return PgNlsResponse.CODEC.fromBytes(listing.output()).entries().stream()

@@ -8,7 +8,7 @@ import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.EntityAddr;
@@ -50,7 +50,7 @@ final class SingleObjectFixture {
     /** The time that passes whenever the OSD reads its monotonic clock. */
     Duration tick = Duration.ZERO;
 
-    RequestCost cost = RequestCost.FREE;
+    RequestCostAccount cost = RequestCostAccount.FREE;
 
     private long version;
     /** The only other object, from which this one can be copied. */
@@ -65,7 +65,7 @@ final class SingleObjectFixture {
     }
 
     SingleObjectFixture(ObjectClassRegistry classes, OpLimits limits) {
-        store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         store.submit(new Transaction().add(new Transaction.CreateCollection(COLLECTION)), () -> {});
         contexts = new ObjectContextCache(store, COLLECTION, 16, id -> EVersion.ZERO);
         Clock clock = new Clock() {
@@ -90,7 +90,7 @@ final class SingleObjectFixture {
                 classes,
                 true,
                 0,
-                PoolSnapshots.NONE,
+                PoolSnapState.NONE,
                 new Nobody(),
                 new SourceObject());
     }
@@ -150,8 +150,8 @@ final class SingleObjectFixture {
     }
 
     Executed run(ObjectOp... ops) {
-        OpOrigin source =
-                new OpOrigin(new ReqId(new EntityId(EntityType.CLIENT, 4), ++version, 0), EntityAddr.NONE, NOW);
+        ClientRequestOrigin source = new ClientRequestOrigin(
+                new ReqId(new EntityId(EntityType.CLIENT, 4), ++version, 0), EntityAddr.NONE, NOW);
         OpExecution x = new OpExecution(
                 environment,
                 contexts.load(ID),
@@ -218,7 +218,8 @@ final class SingleObjectFixture {
     }
 
     static ObjectOp call(String className, String method, Bytes input) {
-        ObjectOpArgs.Call args = new ObjectOpArgs.Call(className.length(), method.length(), 0, input.size());
+        ObjectOpArgs.ClassMethodCallArgs args =
+                new ObjectOpArgs.ClassMethodCallArgs(className.length(), method.length(), 0, input.size());
         return new ObjectOp(OsdOpCode.CALL, args, Bytes.concat(List.of(Bytes.of(className + method), input)));
     }
 

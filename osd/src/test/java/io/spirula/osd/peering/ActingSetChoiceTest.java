@@ -68,9 +68,9 @@ class ActingSetChoiceTest {
 
     @Test
     void missingObjectsCountLikeMissingLogEntries() {
-        ActingSetChoice choice = choose(copy(2, 50), copy(2, 50), PgInfos.withMissing(copy(2, 45), 16));
+        ActingSetChoice choice = choose(copy(2, 50), copy(2, 50), PgInfoUpdates.withMissing(copy(2, 45), 16));
         assertThat(choice.asyncRecovery()).containsExactly(PgShard.replica(2));
-        assertThat(choose(copy(2, 50), copy(2, 50), PgInfos.withMissing(copy(2, 45), 15))
+        assertThat(choose(copy(2, 50), copy(2, 50), PgInfoUpdates.withMissing(copy(2, 45), 15))
                         .asyncRecovery())
                 .isEmpty();
     }

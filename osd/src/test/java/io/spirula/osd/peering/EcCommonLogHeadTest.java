@@ -13,7 +13,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.erasure.ErasureCode;
-import io.spirula.osd.layout.Redundancy;
+import io.spirula.osd.layout.RedundancyScheme;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.pglog.EcPartialWrites;
 import java.time.Instant;
@@ -46,7 +46,7 @@ class EcCommonLogHeadTest {
         }
     }
 
-    private Redundancy layout() {
+    private RedundancyScheme layout() {
         return new StripeLayout(
                 ErasureCode.of(
                         Map.of("plugin", "jerasure", "technique", "reed_sol_van", "k", "" + dataShards, "m", "2")),

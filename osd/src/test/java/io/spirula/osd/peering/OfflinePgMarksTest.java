@@ -15,7 +15,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pglog.EcRollbackRecords;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PgLog;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -33,7 +33,7 @@ class OfflinePgMarksTest {
     private static final ShardPgId SHARD = new ShardPgId(new PgId(2, 0), 1);
     private static final EVersion HEAD = new EVersion(5, 20);
 
-    private final ObjectStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+    private final ObjectStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
 
     @Test
     void aCopyThatIsMarkedCompleteKeepsItsObjectsAndOutranksTheirVersions() {
@@ -120,7 +120,7 @@ class OfflinePgMarksTest {
                 .lastBackfill(ObjectId.MAX)
                 .history(empty.history().with(b -> b.started(5, 4)))
                 .build();
-        PgMeta meta = new PgMeta(pg);
+        PgMetaObject meta = new PgMetaObject(pg);
         PgPeeringData.putInfo(meta, info, PastIntervals.EMPTY, 5);
         meta.writeTo(transaction);
         submit(transaction);
@@ -153,7 +153,7 @@ class OfflinePgMarksTest {
     }
 
     private MissingSet missing() {
-        PgMeta meta = new PgMeta(PG);
+        PgMetaObject meta = new PgMetaObject(PG);
         MissingSet missing = new MissingSet(meta);
         new PgLog(meta, () -> PgLog.Limits.DEFAULT).load(store, info(PG).lastUpdate(), missing);
         return missing;

@@ -40,7 +40,7 @@ class PeeringTest {
         PeeringSimulation world = started(3, 3, 2);
         assertCleanAndRight(world);
         assertThat(world.primary().pg().transitions())
-                .extracting(PgPeering.Transition::to)
+                .extracting(PgPeering.PastStateTransition::to)
                 .containsExactly(
                         "Reset",
                         "Started/Primary/Peering/GetInfo",
@@ -227,7 +227,7 @@ class PeeringTest {
         PeeringSimulation world = started(4, 3, 2);
         writeAll(world, 0, 1);
         ObjectId object = PeeringSimulation.objectId(0);
-        PgMembers members = world.primary().pg().members();
+        PgPeeringView members = world.primary().pg().members();
         Transaction transaction = new Transaction();
         members.forceMissing(PeeringSimulation.shard(3), object, members.info().lastUpdate(), transaction);
         assertThat(members.participants()).doesNotContain(PeeringSimulation.shard(3));

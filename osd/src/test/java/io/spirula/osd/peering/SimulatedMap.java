@@ -7,7 +7,7 @@ import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
-import io.spirula.osd.layout.Redundancy;
+import io.spirula.osd.layout.RedundancyScheme;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -112,12 +112,12 @@ record SimulatedMap(
         return exists(osd) && ups.get(osd);
     }
 
-    PeeringMap view() {
-        return view(Redundancy.REPLICATED);
+    PgOsdMapView view() {
+        return view(RedundancyScheme.REPLICATED);
     }
 
     /** Returns this map as peering gets it. */
-    PeeringMap view(Redundancy redundancy) {
+    PgOsdMapView view(RedundancyScheme redundancy) {
         List<OsdMapEntry> rows = new ArrayList<>();
         for (int osd = 0; osd < ups.size(); osd++) {
             boolean isDead = !isUp(osd) && osd != cutOff;
@@ -134,6 +134,6 @@ record SimulatedMap(
                 .build();
         UpActing members = new UpActing(up(), up().isEmpty() ? -1 : up().getFirst(), acting(), actingPrimary());
         OsdMap map = OsdMap.builder().epoch(epoch).osds(rows).build();
-        return new PeeringMap(map, SimulatedOsd.PG.pg(), pool, members, redundancy);
+        return new PgOsdMapView(map, SimulatedOsd.PG.pg(), pool, members, redundancy);
     }
 }

@@ -28,13 +28,13 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pglog.EncodedLogEntry;
-import io.spirula.osd.pglog.PgCounters;
 import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.pglog.PgObjectStatSum;
 import io.spirula.osd.recovery.AsyncReserver;
 import io.spirula.osd.recovery.BackfillInterval;
 import io.spirula.osd.recovery.PushBuilder;
-import io.spirula.osd.recovery.PushWriter;
+import io.spirula.osd.recovery.PushedObjectWriter;
 import io.spirula.osd.recovery.RecoveryPlan;
 import io.spirula.osd.recovery.RecoverySettings;
 import io.spirula.osd.recovery.RecoveryStep;
@@ -70,13 +70,13 @@ final class SimulatedOsd {
 
     final int number;
     private final PeeringSimulation world;
-    private final MemoryStore.Disk disk = new MemoryStore.Disk();
+    private final MemoryStore.CommittedContents disk = new MemoryStore.CommittedContents();
     static final Instant GROUP_MADE = Instant.ofEpochSecond(1_000_000);
 
     private @Nullable MemoryStore store;
     private @Nullable PgPeering pg;
     private @Nullable RecoveryPlan plan;
-    private final PushWriter recovering = new PushWriter(collection());
+    private final PushedObjectWriter recovering = new PushedObjectWriter(collection());
     AsyncReserver<ShardPgId> local = reserver();
     AsyncReserver<ShardPgId> remote = reserver();
     /** Whether the disk is too full for backfill. */
@@ -138,10 +138,10 @@ final class SimulatedOsd {
         epoch = world.map().epoch();
         if (opened.exists(collection())) {
             Transaction leftovers = new Transaction();
-            PushWriter.removeLeftovers(opened, collection(), leftovers);
+            PushedObjectWriter.removeLeftovers(opened, collection(), leftovers);
             opened.submit(leftovers, () -> {});
-            PgPeering.StoredInfo stored = PgPeering.stored(opened, PG);
-            PeeringMap from = world.map(stored.epoch()).view();
+            PgPeering.StoredPgState stored = PgPeering.stored(opened, PG);
+            PgOsdMapView from = world.map(stored.epoch()).view();
             PgPeering loaded = PgPeering.load(PeeringSimulation.shard(number), opened, stored, from, env());
             pg = loaded;
             epoch = stored.epoch();
@@ -183,8 +183,8 @@ final class SimulatedOsd {
         handle(new PeeringEvent.Initialize(world.map(epoch).view()));
     }
 
-    private PgPeering.Env env() {
-        return new PgPeering.Env(
+    private PgPeering.PeeringEnvironment env() {
+        return new PgPeering.PeeringEnvironment(
                 () -> LIMITS, PeeringSimulation.CLOCK, () -> PeeringSimulation.LEASE, () -> world.costs);
     }
 
@@ -217,7 +217,7 @@ final class SimulatedOsd {
         }
         if (event instanceof PeeringEvent.MessageReceived e
                 && (e.message().content() instanceof OsdPgNotify2 || e.message().content() instanceof OsdPgLog)) {
-            PgMembers m = pg().members();
+            PgPeeringView m = pg().members();
             world.trace.add("osd." + number + " has " + m.log().tail() + ".."
                     + m.info().lastUpdate() + " missing " + m.missing().size() + "; " + describe(e.message()));
         }
@@ -225,7 +225,7 @@ final class SimulatedOsd {
             world.trace.add("osd." + number + " e" + epoch + " " + before.cephName() + " -> "
                     + pg().state().cephName());
         }
-        if (effects.notices().contains(PeeringEffects.Notice.INTERVAL_CHANGED)) {
+        if (effects.notices().contains(PeeringEffects.PgComponentNotice.INTERVAL_CHANGED)) {
             serving = false;
             plan = null;
             recovering.clear(effects.transaction());
@@ -245,12 +245,12 @@ final class SimulatedOsd {
             post(send.to(), osd -> osd.received(PeeringSimulation.shard(number), send.message()));
         }
         effects.monitor().forEach(this::askMonitor);
-        if (effects.notices().contains(PeeringEffects.Notice.ACTIVE)) {
+        if (effects.notices().contains(PeeringEffects.PgComponentNotice.ACTIVE)) {
             serving = true;
         }
         effects.reservations().forEach(this::reserve);
         recover();
-        if (effects.notices().contains(PeeringEffects.Notice.REMOVE)) {
+        if (effects.notices().contains(PeeringEffects.PgComponentNotice.REMOVE)) {
             world.trace.add("osd." + number + " removes its copy");
             pg = null;
             plan = null;
@@ -275,7 +275,7 @@ final class SimulatedOsd {
                         later(new RecoveryEvent.RemoteReserved(tooFull)),
                         later(new RecoveryEvent.RemotePreempted()));
             case PeeringEffects.ReservationRequest.CancelRemote r -> remote.cancel(PG);
-            case PeeringEffects.ReservationRequest.Retry r -> retries.add(later(r.event()));
+            case PeeringEffects.ReservationRequest.ScheduleRetry r -> retries.add(later(r.event()));
         }
     }
 
@@ -402,7 +402,7 @@ final class SimulatedOsd {
         if (pg == null || !serving || !(pg.state() instanceof PeeringState.Active) || plan == null) {
             return false;
         }
-        PgMembers members = pg.members();
+        PgPeeringView members = pg.members();
         if (members.isDegraded(object) || plan.isInFlight(object)) {
             plan.prioritize(object);
             recover();
@@ -520,7 +520,8 @@ final class SimulatedOsd {
         PgInfo info = pg().members().info();
         long userVersion = Math.max(info.lastUserVersion(), entry.userVersion());
         return EncodedLogEntry.of(
-                entry, new PgFastInfo(userVersion, PgCounters.of(info.stats()), LastPgStatsReport.of(info.stats())));
+                entry,
+                new PgFastInfo(userVersion, PgObjectStatSum.of(info.stats()), LastPgStatsReport.of(info.stats())));
     }
 
     private void acknowledge(PgShard from, EVersion version) {
@@ -546,7 +547,7 @@ final class SimulatedOsd {
         RecoveryPlan now = plan;
         if (now == null) {
             now = new RecoveryPlan(
-                    pg.members(), new RecoveryPlan.Env(store(), () -> SETTINGS, object -> true, () -> {}));
+                    pg.members(), new RecoveryPlan.PlanDependencies(store(), () -> SETTINGS, object -> true, () -> {}));
             plan = now;
         }
         if (!world.recovers) {
@@ -614,7 +615,7 @@ final class SimulatedOsd {
                 collection(),
                 object,
                 version,
-                new PushBuilder.TargetProgress(from, PgMissing.EMPTY, null),
+                new PushBuilder.PushReceiverState(from, PgMissing.EMPTY, null),
                 new PushBuilder.ChunkLimits(2, 1),
                 push -> postInInterval(to, osd -> osd.pushed(self, push, version, answer)),
                 why -> {
@@ -627,11 +628,11 @@ final class SimulatedOsd {
         if (answer && push.version().equals(EVersion.ZERO)) {
             throw new AssertionError("osd." + from + " does not have " + push.object() + "\n" + world.tail());
         }
-        PushWriter.ChunkResult result = recovering.take(push, transaction);
-        if (result == PushWriter.ChunkResult.STRAY) {
+        PushedObjectWriter.ChunkResult result = recovering.take(push, transaction);
+        if (result == PushedObjectWriter.ChunkResult.STRAY) {
             throw new AssertionError("a piece of " + push.object() + " too many\n" + world.tail());
         }
-        boolean whole = result == PushWriter.ChunkResult.WHOLE;
+        boolean whole = result == PushedObjectWriter.ChunkResult.WHOLE;
         PgShard self = PeeringSimulation.shard(number);
         if (answer) {
             if (whole) {

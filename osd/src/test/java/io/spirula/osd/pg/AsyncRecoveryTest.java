@@ -18,7 +18,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.peering.RecoveryState;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
@@ -201,7 +201,7 @@ class AsyncRecoveryTest {
     void whatItIsOnlyToldOfItMissesAfterARestartToo() {
         comesBackLate(acting().getLast());
         write(4, "newest");
-        PgMembers behind = Objects.requireNonNull(
+        PgPeeringView behind = Objects.requireNonNull(
                         cluster.hosts.get(late).pgs.byId().get(pg))
                 .members();
         assertThat(behind.missing().size()).isEqualTo(OBJECTS);

@@ -18,7 +18,7 @@ import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.osd.OsdSpace;
 import io.spirula.common.message.pg.OsdPgCreate2;
 import io.spirula.common.message.pg.OsdRepOp;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
@@ -204,7 +204,7 @@ class ClientAccessTest {
     @Test
     void aWriteThatWaitsForItsTurnIsNotOvertaken() {
         List<Runnable> waiting = new ArrayList<>();
-        client.cost = new RequestCost() {
+        client.cost = new RequestCostAccount() {
             @Override
             public boolean mayProceed(Runnable resume) {
                 waiting.add(resume);
@@ -230,7 +230,7 @@ class ClientAccessTest {
         cluster.settle();
         List<Runnable> waiting = new ArrayList<>();
         int[] steps = {0};
-        client.cost = new RequestCost() {
+        client.cost = new RequestCostAccount() {
             @Override
             public boolean mayProceed(Runnable resume) {
                 return ++steps[0] != 5 || !waiting.add(resume);

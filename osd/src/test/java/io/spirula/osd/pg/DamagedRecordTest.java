@@ -69,7 +69,7 @@ class DamagedRecordTest {
         return results;
     }
 
-    private void damage(int member, MemoryStore.DamageTarget part) {
+    private void damage(int member, MemoryStore.DamagedObjectPart part) {
         MemoryStore store = cluster.hosts.get(members.get(member)).memory;
         assertThat(store.damage(CollectionId.of(pg), object, part)).isTrue();
     }
@@ -91,7 +91,7 @@ class DamagedRecordTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void itIsRepairedAndTheWritesAreCarriedOut(int member) {
-        damage(member, MemoryStore.DamageTarget.RECORD);
+        damage(member, MemoryStore.DamagedObjectPart.RECORD);
         send(object, OsdOpCode.APPEND, "+a");
         send(object, OsdOpCode.APPEND, "+b");
         send(other, OsdOpCode.APPEND, "+a");
@@ -110,7 +110,7 @@ class DamagedRecordTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void itCanBeDeleted(int member) {
-        damage(member, MemoryStore.DamageTarget.RECORD);
+        damage(member, MemoryStore.DamagedObjectPart.RECORD);
         send(object, OsdOpCode.APPEND, "+a");
         send(object, OsdOpCode.DELETE, "");
         assertThat(results()).containsExactly(0, 0);
@@ -123,7 +123,7 @@ class DamagedRecordTest {
     /** The object's info is cached, but its record is not. */
     @Test
     void aReplicaThatLearnsOfItWhileWritesAreOnTheirWayHasThemAll() {
-        damage(1, MemoryStore.DamageTarget.RECORD);
+        damage(1, MemoryStore.DamagedObjectPart.RECORD);
         send(object, OsdOpCode.APPEND, "+a");
         cluster.deliver();
         send(object, OsdOpCode.APPEND, "+b");
@@ -148,7 +148,7 @@ class DamagedRecordTest {
             send(other, OsdOpCode.APPEND, "+" + i);
             results();
         }
-        damage(0, MemoryStore.DamageTarget.RECORD);
+        damage(0, MemoryStore.DamagedObjectPart.RECORD);
         cluster.arrives = message -> !(message instanceof OsdPgPull);
         cluster.setUp(true, List.of(away));
         backfill();
@@ -161,7 +161,7 @@ class DamagedRecordTest {
 
     @Test
     void itsPgsSizeIsAnEstimateAfterASplitUntilItCanBeRead() {
-        damage(0, MemoryStore.DamageTarget.RECORD);
+        damage(0, MemoryStore.DamagedObjectPart.RECORD);
         PgPool pool = Objects.requireNonNull(cluster.map.pool(pg.pg().pool()));
         PgPool larger = pool.toBuilder()
                 .pgNum(pool.pgNum() * 2)
@@ -190,7 +190,7 @@ class DamagedRecordTest {
 
     @Test
     void aWriteIsNotAcknowledgedBeforeTheReplicaHasTheObject() {
-        damage(1, MemoryStore.DamageTarget.RECORD);
+        damage(1, MemoryStore.DamagedObjectPart.RECORD);
         cluster.watched = message -> {
             if (message instanceof io.spirula.common.message.pg.OsdPgPush) {
                 assertThat(client.answers).isEmpty();
@@ -203,7 +203,7 @@ class DamagedRecordTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCK", "RECORD"})
-    void whereAllCopiesAreBadItsOperationsFailAndNothingElseSuffers(MemoryStore.DamageTarget part) {
+    void whereAllCopiesAreBadItsOperationsFailAndNothingElseSuffers(MemoryStore.DamagedObjectPart part) {
         for (int member = 0; member < 3; member++) {
             damage(member, part);
         }

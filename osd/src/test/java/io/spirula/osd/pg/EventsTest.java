@@ -3,8 +3,8 @@ package io.spirula.osd.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.event.EventObjectNames;
 import io.spirula.common.event.ObjectEvent;
+import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.maps.pool.PoolSnap;
@@ -65,7 +65,7 @@ class EventsTest {
 
     private List<ObjectId> eventObjects(int osd) {
         return cluster.hosts.get(osd).store().list(CollectionId.of(pg), ObjectId.MIN, ObjectId.MAX, 1000).stream()
-                .filter(o -> o.namespace().equals(EventObjectNames.NAMESPACE))
+                .filter(o -> o.namespace().equals(WriteEventObjectNames.NAMESPACE))
                 .toList();
     }
 
@@ -138,7 +138,10 @@ class EventsTest {
         assertThat(cluster.hosts
                         .get(osd)
                         .memory
-                        .damage(CollectionId.of(pg), eventObjects(osd).getFirst(), MemoryStore.DamageTarget.RECORD))
+                        .damage(
+                                CollectionId.of(pg),
+                                eventObjects(osd).getFirst(),
+                                MemoryStore.DamagedObjectPart.RECORD))
                 .isTrue();
         write(1, "bb");
         write(2, "ccc");
@@ -152,7 +155,7 @@ class EventsTest {
         assertThat(cluster.hosts
                         .get(replica)
                         .memory
-                        .damage(CollectionId.of(pg), object(1), MemoryStore.DamageTarget.RECORD))
+                        .damage(CollectionId.of(pg), object(1), MemoryStore.DamagedObjectPart.RECORD))
                 .isTrue();
         client.answers.clear();
         send(object(1), OsdOpCode.WRITEFULL, "bb");
@@ -305,9 +308,9 @@ class EventsTest {
     void aClientMayAskForAnEventObjectBeforeItExists() {
         PlacementGroup placementGroup = cluster.primary(pg).pgs.all().iterator().next();
         PgPool pool = Objects.requireNonNull(placementGroup.pool());
-        Bytes locator = EventObjectNames.locator(pool, 0);
+        Bytes locator = WriteEventObjectNames.locator(pool, 0);
         send(
-                EventObjectNames.object(pool, pg.pg().pool(), locator, placementGroup.nextVersion(), 1),
+                WriteEventObjectNames.object(pool, pg.pg().pool(), locator, placementGroup.nextVersion(), 1),
                 OsdOpCode.STAT,
                 "");
         cluster.settle();

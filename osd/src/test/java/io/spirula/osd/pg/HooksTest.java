@@ -12,9 +12,9 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.hook.ClientWrite;
 import io.spirula.osd.hook.ObjectHook;
 import io.spirula.osd.hook.ObjectHookRegistry;
+import io.spirula.osd.hook.ProposedWrite;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -32,8 +32,8 @@ class HooksTest {
     private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final List<ObjectEvent> committed = new ArrayList<>();
-    private final ArrayDeque<ObjectHook.Answer> asked = new ArrayDeque<>();
-    private BiConsumer<ClientWrite, ObjectHook.Answer> decides = (write, answer) -> answer.allow();
+    private final ArrayDeque<ObjectHook.VerdictCallback> asked = new ArrayDeque<>();
+    private BiConsumer<ProposedWrite, ObjectHook.VerdictCallback> decides = (write, answer) -> answer.allow();
     private long tid;
 
     @BeforeEach
@@ -45,7 +45,7 @@ class HooksTest {
             }
 
             @Override
-            public void before(ClientWrite write, Answer answer) {
+            public void before(ProposedWrite write, VerdictCallback answer) {
                 decides.accept(write, answer);
             }
 
@@ -181,7 +181,7 @@ class HooksTest {
         cluster.setUp(false, List.of(replica));
         cluster.pass(Duration.ofSeconds(20)); // until the primary's lease has expired
         assertThat(asked).hasSize(2);
-        asked.forEach(ObjectHook.Answer::allow);
+        asked.forEach(ObjectHook.VerdictCallback::allow);
         cluster.settle();
         assertThat(answers()).containsExactly("1: 0");
         assertThat(read("a")).isEqualTo("once");

@@ -2,7 +2,7 @@ package io.spirula.osd.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
@@ -88,7 +88,10 @@ class RevertTest {
     }
 
     private void rots(int osd) {
-        assertThat(cluster.hosts.get(osd).memory.damage(CollectionId.of(pg), object, MemoryStore.DamageTarget.BLOCK))
+        assertThat(cluster.hosts
+                        .get(osd)
+                        .memory
+                        .damage(CollectionId.of(pg), object, MemoryStore.DamagedObjectPart.BLOCK))
                 .isTrue();
     }
 
@@ -102,11 +105,11 @@ class RevertTest {
     }
 
     private void theOperatorGivesUp(boolean revert) {
-        List<Outcome> outcomes = new ArrayList<>();
+        List<CommandHandlerResult> outcomes = new ArrayList<>();
         primaryPg().markUnfoundLost(revert, outcomes::add);
         cluster.settle();
         assertThat(outcomes)
-                .extracting(Outcome::text)
+                .extracting(CommandHandlerResult::text)
                 .containsExactly("pg has 1 objects unfound and apparently lost marking");
     }
 

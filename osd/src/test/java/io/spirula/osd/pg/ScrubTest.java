@@ -22,7 +22,7 @@ import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.dump.PgDump;
 import io.spirula.common.pg.scrub.InconsistentObject;
 import io.spirula.common.pg.scrub.InconsistentObject.Shard;
-import io.spirula.common.pg.scrub.ScrubListing;
+import io.spirula.common.pg.scrub.ScrubResultPage;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
@@ -124,16 +124,16 @@ class ScrubTest {
     }
 
     private List<InconsistentObject> inconsistent() {
-        ScrubListing.Request request = new ScrubListing.Request(0, false, Bytes.EMPTY, Bytes.EMPTY, 0, 100);
+        ScrubResultPage.Request request = new ScrubResultPage.Request(0, false, Bytes.EMPTY, Bytes.EMPTY, 0, 100);
         send(
                 ObjectId.head(id.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, 0),
                 OsdOpCode.SCRUBLS,
-                new ObjectOpArgs.Raw(Bytes.zeros(28)),
-                ScrubListing.Request.CODEC.toBytes(request));
+                new ObjectOpArgs.UndecodedArgs(Bytes.zeros(28)),
+                ScrubResultPage.Request.CODEC.toBytes(request));
         OsdOpReply reply = answer();
         assertThat(reply.result()).isZero();
         List<InconsistentObject> found = new ArrayList<>();
-        ScrubListing.CODEC
+        ScrubResultPage.CODEC
                 .fromBytes(reply.ops().getFirst().output())
                 .found()
                 .forEach(one -> found.add(InconsistentObject.CODEC.fromBytes(one)));
@@ -219,7 +219,7 @@ class ScrubTest {
 
     @Test
     void anObjectThatAClientHasMarkedAsCleanIsNoError() {
-        send(object(1), OsdOpCode.UNDIRTY, ObjectOpArgs.Raw.NONE, Bytes.EMPTY);
+        send(object(1), OsdOpCode.UNDIRTY, ObjectOpArgs.UndecodedArgs.NONE, Bytes.EMPTY);
         cluster.settle();
 
         deepScrub();
@@ -325,7 +325,7 @@ class ScrubTest {
 
     @Test
     void anObjectThatWasDeletedAndIsStillThereSomewhereGoes() {
-        send(object(3), OsdOpCode.DELETE, new ObjectOpArgs.Raw(Bytes.zeros(28)), Bytes.EMPTY);
+        send(object(3), OsdOpCode.DELETE, new ObjectOpArgs.UndecodedArgs(Bytes.zeros(28)), Bytes.EMPTY);
         cluster.settle();
         damage(replica(), new Transaction.Change(collection, new ObjectChange.Clone(object(4), object(3))));
         order(true, true);
@@ -367,7 +367,7 @@ class ScrubTest {
         Bytes input = new Encoder()
                 .map(pair, (k, m) -> m.bytes(k), (v, m) -> m.bytes(v))
                 .toBytes();
-        send(object, OsdOpCode.OMAPSETVALS, new ObjectOpArgs.Raw(Bytes.zeros(28)), input);
+        send(object, OsdOpCode.OMAPSETVALS, new ObjectOpArgs.UndecodedArgs(Bytes.zeros(28)), input);
     }
 
     @Test
@@ -389,7 +389,11 @@ class ScrubTest {
             if (round % 3 == 0) {
                 write(object(round % 60), "round " + round);
             } else if (round % 7 == 0) {
-                send(object(round % 50), OsdOpCode.DELETE, new ObjectOpArgs.Raw(Bytes.zeros(28)), Bytes.EMPTY);
+                send(
+                        object(round % 50),
+                        OsdOpCode.DELETE,
+                        new ObjectOpArgs.UndecodedArgs(Bytes.zeros(28)),
+                        Bytes.EMPTY);
             } else if (round % 5 == 0) {
                 setPair(object(round % 70));
             }

@@ -172,7 +172,7 @@ class SnapshotsTest {
         write("first");
         write("second", 2L);
         ThreeOsdCluster.Host primary = cluster.primary(pg);
-        assertThat(primary.memory.damage(CollectionId.of(pg), head.withSnap(2), MemoryStore.DamageTarget.RECORD))
+        assertThat(primary.memory.damage(CollectionId.of(pg), head.withSnap(2), MemoryStore.DamagedObjectPart.RECORD))
                 .isTrue();
         OsdOpReply reply = ask(head, new ObjectOp(OsdOpCode.ROLLBACK, new ObjectOpArgs.Snap(2), Bytes.EMPTY), 2L);
         assertThat(reply.result()).isZero();

@@ -4,15 +4,15 @@ import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.OsdCaps;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.InitialOsdMap;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
-import io.spirula.common.maps.SimpleOsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.Message;
@@ -26,7 +26,7 @@ import io.spirula.common.monclient.AuditLog;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Features;
-import io.spirula.common.msgr.RequestCost;
+import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EntityAddr;
@@ -48,7 +48,7 @@ import io.spirula.osd.pgcore.FreeSpaceLedger;
 import io.spirula.osd.pgcore.OsdFullState;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.queue.HedgedReadPolicy;
-import io.spirula.osd.queue.MeteredStore;
+import io.spirula.osd.queue.InFlightCountingStore;
 import io.spirula.osd.queue.OpQueue;
 import io.spirula.osd.queue.OpQueueSettings;
 import io.spirula.osd.queue.StoreInFlightBytes;
@@ -93,7 +93,7 @@ final class ThreeOsdCluster {
     /** @param enoughForAStore how many bytes of work a store is given at a time */
     ThreeOsdCluster(long enoughForAStore) {
         this.enoughForAStore = enoughForAStore;
-        OsdMap plain = SimpleOsdMap.withPool(SimpleOsdMap.of(Uuid.ZERO, Instant.EPOCH, 3, "osd"), 0, 0);
+        OsdMap plain = InitialOsdMap.withPool(InitialOsdMap.of(Uuid.ZERO, Instant.EPOCH, 3, "osd"), 0, 0);
         List<OsdMapEntry> rows = new ArrayList<>();
         for (OsdMapEntry row : plain.osds()) {
             rows.add(row.withState(OsdState.EXISTS | OsdState.UP)
@@ -103,7 +103,7 @@ final class ThreeOsdCluster {
         map = plain.toBuilder().epoch(2).osds(rows).build();
         maps.put(2, map);
         for (int i = 0; i < 3; i++) {
-            hosts.add(new Host(i, new MemoryStore.Disk()));
+            hosts.add(new Host(i, new MemoryStore.CommittedContents()));
         }
     }
 
@@ -275,14 +275,14 @@ final class ThreeOsdCluster {
     }
 
     /** The host of one OSD's placement groups. */
-    final class Host implements PgHost, Reactor {
+    final class Host implements OsdServicesForPg, Reactor {
         private final int number;
-        private final MemoryStore.Disk disk;
+        private final MemoryStore.CommittedContents disk;
         private final ObjectStore store;
         final MemoryStore memory;
         private final RecoveryResources recovery = new RecoveryResources(config, this, false);
         private final StoreInFlightBytes load = new StoreInFlightBytes(enoughForAStore);
-        private final OpQueue queue = new OpQueue(this, load, LiveSettings.of(config, OpQueueSettings::of));
+        private final OpQueue queue = new OpQueue(this, load, ConfigDerivedValue.of(config, OpQueueSettings::of));
         private final HedgedReadPolicy hedging = new HedgedReadPolicy(this);
         final FreeSpaceLedger space = new FreeSpaceLedger(
                 () -> new OsdSpace(
@@ -299,11 +299,11 @@ final class ThreeOsdCluster {
         final SnapTrimReserver snapTrims = new SnapTrimReserver(config, this);
         final ScrubScheduler scrubScheduler = new ScrubScheduler(this, pgs, () -> 0);
 
-        Host(int number, MemoryStore.Disk disk) {
+        Host(int number, MemoryStore.CommittedContents disk) {
             this.number = number;
             this.disk = disk;
             memory = new MemoryStore(disk, syncs::add, task -> reads.execute(task), () -> isCold.getAsBoolean());
-            store = new MeteredStore(memory, load, clock()::nanoTime);
+            store = new InFlightCountingStore(memory, load, clock()::nanoTime);
         }
 
         @Override
@@ -528,7 +528,7 @@ final class ThreeOsdCluster {
         int held;
         int lastReservedBytes;
         int mapsShared;
-        RequestCost cost = RequestCost.FREE;
+        RequestCostAccount cost = RequestCostAccount.FREE;
         EntityAddr socket = EntityAddr.NONE;
         OsdCaps caps = OsdCaps.ALL;
         boolean closed;
@@ -547,7 +547,7 @@ final class ThreeOsdCluster {
         }
 
         @Override
-        public RequestCost newRequestCost() {
+        public RequestCostAccount newRequestCost() {
             return cost;
         }
 

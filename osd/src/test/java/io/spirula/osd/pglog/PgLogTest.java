@@ -43,7 +43,7 @@ class PgLogTest {
 
     private static final PgLog.Limits ROOMY = new PgLog.Limits(10, 2, 100, 40);
 
-    private final PgMeta meta = new PgMeta(PG);
+    private final PgMetaObject meta = new PgMetaObject(PG);
     private PgLog.Limits limits = new PgLog.Limits(10, 2, 100, 4);
     private final PgLog log = new PgLog(meta, () -> limits);
     private final MissingSet missing = new MissingSet(meta);
@@ -114,7 +114,7 @@ class PgLogTest {
         for (int version : List.of(4, 5, 7, 9)) {
             log.rollbacks().add(v(1, version), List.of(new ObjectChange.Touch(object(names.get((version - 1) % 3)))));
         }
-        PgLogMerge.ObjectHandler objects = new PgLogMerge.ObjectHandler() {
+        PgLogMerge.MergeEffectHandler objects = new PgLogMerge.MergeEffectHandler() {
             @Override
             public void remove(ObjectId object) {}
 
@@ -130,7 +130,7 @@ class PgLogTest {
     @Test
     void aLogThatIsNeverSearchedKeepsTheSameResults() {
         limits = ROOMY;
-        PgLog replica = new PgLog(new PgMeta(PG), () -> limits);
+        PgLog replica = new PgLog(new PgMetaObject(PG), () -> limits);
         for (int i = 1; i <= 30; i++) {
             PgLogEntry entry =
                     i == 20 ? lost("o1", v(1, i), v(1, 19), v(1, 13)) : entry("o" + i % 3, v(1, i), EVersion.ZERO);
@@ -203,12 +203,12 @@ class PgLogTest {
     }
 
     private PgLog stored(EVersion head) {
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         Transaction transaction = new Transaction().add(new Transaction.CreateCollection(meta.collection()));
         meta.writeTo(transaction);
         store.submit(transaction, () -> {});
-        PgLog loaded = new PgLog(new PgMeta(PG), () -> new PgLog.Limits(10, 2, 100, 4));
-        loaded.load(store, head, new MissingSet(new PgMeta(PG)));
+        PgLog loaded = new PgLog(new PgMetaObject(PG), () -> new PgLog.Limits(10, 2, 100, 4));
+        loaded.load(store, head, new MissingSet(new PgMetaObject(PG)));
         return loaded;
     }
 
@@ -255,12 +255,12 @@ class PgLogTest {
         }
         log.trim(v(1, 5));
         missing.add(object("m"), v(1, 2), v(1, 1));
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         Transaction transaction = new Transaction().add(new Transaction.CreateCollection(meta.collection()));
         meta.writeTo(transaction);
         store.submit(transaction, () -> {});
-        PgLog loaded = new PgLog(new PgMeta(PG), () -> limits);
-        MissingSet loadedMissing = new MissingSet(new PgMeta(PG));
+        PgLog loaded = new PgLog(new PgMetaObject(PG), () -> limits);
+        MissingSet loadedMissing = new MissingSet(new PgMetaObject(PG));
         loaded.load(store, v(1, 15), loadedMissing);
         assertThat(loaded.entries()).isEqualTo(log.entries());
         assertThat(loaded.tail()).isEqualTo(v(1, 5));
@@ -272,7 +272,7 @@ class PgLogTest {
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void whateverHappensToALogItIsReadBackAsItWas(int seed) {
         Random random = new Random(seed);
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         store.submit(new Transaction().add(new Transaction.CreateCollection(meta.collection())), () -> {});
         for (int step = 0; step < 300; step++) {
             happen(random);
@@ -316,7 +316,7 @@ class PgLogTest {
             case 1 -> log.rewind(log.newestUpTo(v(1, Math.max(log.tail().version(), next - 1 - random.nextInt(3)))));
             case 2 -> log.append(entry(object("none"), v(1, next), EVersion.ZERO, ReqId.NONE));
             case 3 -> { // another OSD's log: longer, shorter, or with an older tail
-                PgLog other = new PgLog(new PgMeta(PG), () -> limits);
+                PgLog other = new PgLog(new PgMetaObject(PG), () -> limits);
                 long tail = Math.max(0, log.tail().version() - random.nextInt(4));
                 for (long i = tail + 1; i < next + random.nextInt(4); i++) {
                     PgLogEntry mine = log.latest(object("o" + i));
@@ -378,7 +378,7 @@ class PgLogTest {
     }
 
     private static PgLog reread(MemoryStore store, ShardPgId pg, EVersion lastUpdate, MissingSet missing) {
-        PgLog read = new PgLog(new PgMeta(pg), () -> ROOMY);
+        PgLog read = new PgLog(new PgMetaObject(pg), () -> ROOMY);
         read.load(store, lastUpdate, missing);
         return read;
     }
@@ -386,7 +386,7 @@ class PgLogTest {
     @Test
     void aSplitLogGoesOnFromOneHeadOnBothSidesAndEachKnowsAllOldRequests() {
         ShardPgId childId = ShardPgId.replica(new PgId(1, 1));
-        PgMeta childMeta = new PgMeta(childId);
+        PgMetaObject childMeta = new PgMetaObject(childId);
         PgLog child = new PgLog(childMeta, () -> ROOMY);
         MissingSet childMissing = new MissingSet(childMeta);
         for (int i = 1; i <= 8; i++) {
@@ -401,7 +401,7 @@ class PgLogTest {
         log.storeAsLists();
         missing.splitInto(childMissing, o -> (o.hash() & 1) == 1);
 
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         Transaction transaction = new Transaction()
                 .add(new Transaction.CreateCollection(meta.collection()))
                 .add(new Transaction.SplitCollection(meta.collection(), childMeta.collection()));
@@ -435,11 +435,11 @@ class PgLogTest {
         log.append(entry(placed("p", 2), 2));
         log.storeAsLists();
         log.trim(v(1, 1));
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         Transaction transaction = new Transaction().add(new Transaction.CreateCollection(meta.collection()));
         meta.writeTo(transaction);
         store.submit(transaction, () -> {});
-        PgLog again = new PgLog(new PgMeta(PG), () -> limits);
+        PgLog again = new PgLog(new PgMetaObject(PG), () -> limits);
         again.load(store, log.head(), new MissingSet(null));
         assertThat(again.entries()).isEqualTo(log.entries());
         assertThat(again.dupCount()).isZero();
@@ -453,11 +453,11 @@ class PgLogTest {
         }
         log.trim(v(1, 4));
         ShardPgId childId = ShardPgId.replica(new PgId(1, 1));
-        PgMeta childMeta = new PgMeta(childId);
+        PgMetaObject childMeta = new PgMetaObject(childId);
         PgLog child = new PgLog(childMeta, () -> limits);
         log.splitInto(child, o -> (o.hash() & 1) == 1);
         child.storeAsLists();
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         Transaction transaction = new Transaction()
                 .add(new Transaction.CreateCollection(meta.collection()))
                 .add(new Transaction.SplitCollection(meta.collection(), childMeta.collection()));
@@ -471,7 +471,7 @@ class PgLogTest {
             child.append(entry(placed("p" + i, 1), i + 1));
             childMeta.writeTo(next);
             store.submit(next, () -> {});
-            PgLog again = new PgLog(new PgMeta(childId), () -> limits);
+            PgLog again = new PgLog(new PgMetaObject(childId), () -> limits);
             again.load(store, child.head(), new MissingSet(null));
             for (PgLog one : List.of(child, again)) {
                 assertThat(one.dupCount()).isEqualTo(4);
@@ -485,7 +485,7 @@ class PgLogTest {
 
     @Test
     void aMergedLogIsEmptyAndKnowsTheRequestsOfAllEvenOfOneVersion() {
-        PgMeta otherMeta = new PgMeta(ShardPgId.replica(new PgId(1, 1)));
+        PgMetaObject otherMeta = new PgMetaObject(ShardPgId.replica(new PgId(1, 1)));
         PgLog other = new PgLog(otherMeta, () -> ROOMY);
         PgLog target = new PgLog(meta, () -> ROOMY);
         target.append(entry(placed("a", 2), 1));
@@ -494,7 +494,7 @@ class PgLogTest {
 
         target.mergeFrom(List.of(other), v(1, 2));
 
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         Transaction transaction = new Transaction().add(new Transaction.CreateCollection(meta.collection()));
         meta.writeTo(transaction);
         store.submit(transaction, () -> {});
@@ -555,11 +555,11 @@ class PgLogTest {
             log.append(entry("o" + i, v(1, i), EVersion.ZERO).withResults(7, results));
         }
         log.trim(v(1, 3));
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         Transaction transaction = new Transaction().add(new Transaction.CreateCollection(meta.collection()));
         meta.writeTo(transaction);
         store.submit(transaction, () -> {});
-        PgLog loaded = new PgLog(new PgMeta(PG), () -> limits);
+        PgLog loaded = new PgLog(new PgMetaObject(PG), () -> limits);
         InvocationHandler checking = (_, method, args) -> {
             assertThat(loaded.entries().stream()
                             .filter(e -> !e.opReturns().isEmpty())

@@ -25,7 +25,7 @@ final class Backlog {
     }
 
     WorkItem work(WorkClass kind, long owner, long size) {
-        return new WorkItem.Task(kind, owner, size, () -> done(kind, size));
+        return new WorkItem.InternalWorkItem(kind, owner, size, () -> done(kind, size));
     }
 
     private void done(WorkClass kind, long size) {

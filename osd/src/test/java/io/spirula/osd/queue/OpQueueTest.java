@@ -3,7 +3,7 @@ package io.spirula.osd.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiveSettings;
+import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import java.time.Duration;
@@ -89,11 +89,11 @@ class OpQueueTest {
     }
 
     private OpQueue queue(Config config) {
-        return new OpQueue(disk, load, LiveSettings.of(config, OpQueueSettings::of));
+        return new OpQueue(disk, load, ConfigDerivedValue.of(config, OpQueueSettings::of));
     }
 
     private WorkItem write(WorkClass kind, long bytes, Runnable also) {
-        return new WorkItem.Task(kind, List.of(WorkClass.values()).indexOf(kind), bytes, () -> {
+        return new WorkItem.InternalWorkItem(kind, List.of(WorkClass.values()).indexOf(kind), bytes, () -> {
             disk.write(bytes);
             also.run();
         });

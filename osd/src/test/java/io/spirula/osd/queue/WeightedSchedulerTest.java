@@ -71,11 +71,11 @@ class WeightedSchedulerTest {
         List<String> done = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             String number = Integer.toString(i);
-            queue.add(new WorkItem.Task(WorkClass.CLIENT, 1, 0, () -> done.add("a" + number)), 0);
+            queue.add(new WorkItem.InternalWorkItem(WorkClass.CLIENT, 1, 0, () -> done.add("a" + number)), 0);
         }
         for (int i = 0; i < 2; i++) {
             String number = Integer.toString(i);
-            queue.add(new WorkItem.Task(WorkClass.CLIENT, 2, 0, () -> done.add("b" + number)), 0);
+            queue.add(new WorkItem.InternalWorkItem(WorkClass.CLIENT, 2, 0, () -> done.add("b" + number)), 0);
         }
         run(queue, 5);
         assertThat(done).containsExactly("a0", "b0", "a1", "b1", "a2");

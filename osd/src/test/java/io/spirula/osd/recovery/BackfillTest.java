@@ -6,8 +6,8 @@ import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.maps.InitialOsdMap;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.SimpleOsdMap;
 import io.spirula.common.pg.CleanRegions;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PastIntervals;
@@ -25,9 +25,9 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.peering.ActingSetThresholds;
-import io.spirula.osd.peering.PeeringMap;
-import io.spirula.osd.peering.PgMembers;
+import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.store.CollectionId;
@@ -65,23 +65,23 @@ class BackfillTest {
 
     private final ShardPgId pg = ShardPgId.replica(new PgId(1, 0));
     private final CollectionId collection = CollectionId.of(pg);
-    private final MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
-    private final PgMembers members = members();
+    private final MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
+    private final PgPeeringView members = members();
     private final TreeSet<ObjectId> busy = new TreeSet<>();
     private final List<ObjectId> pushes = new ArrayList<>();
     private final List<RecoveryStep> steps = new ArrayList<>();
     private Backfill backfill = from(ObjectId.MIN);
 
-    private PgMembers members() {
-        OsdMap map = SimpleOsdMap.withPool(SimpleOsdMap.of(Uuid.ZERO, Instant.EPOCH, 3, "osd"), 0, 0);
+    private PgPeeringView members() {
+        OsdMap map = InitialOsdMap.withPool(InitialOsdMap.of(Uuid.ZERO, Instant.EPOCH, 3, "osd"), 0, 0);
         Transaction transaction = new Transaction();
-        PgMembers made = PgPeering.create(
+        PgPeeringView made = PgPeering.create(
                         PgShard.replica(0),
                         pg,
                         PgHistory.EMPTY,
                         PastIntervals.EMPTY,
-                        PeeringMap.of(map, pg.pg()),
-                        new PgPeering.Env(
+                        PgOsdMapView.of(map, pg.pg()),
+                        new PgPeering.PeeringEnvironment(
                                 () -> PgLog.Limits.DEFAULT,
                                 STANDING,
                                 () -> Duration.ofSeconds(1),
@@ -162,7 +162,8 @@ class BackfillTest {
         CephConf conf = CephConf.parse("[global]\nosd backfill scan min = " + SCAN_MIN + "\n", "test");
         RecoverySettings settings = RecoverySettings.of(Config.of(new EntityName(EntityType.OSD, "0"), conf), false);
         PgInfo theirs = PgInfo.empty(pg).toBuilder().lastBackfill(lastBackfill).build();
-        RecoveryPlan.Env env = new RecoveryPlan.Env(store, () -> settings, object -> !busy.contains(object), () -> {});
+        RecoveryPlan.PlanDependencies env =
+                new RecoveryPlan.PlanDependencies(store, () -> settings, object -> !busy.contains(object), () -> {});
         return new Backfill(TARGET, theirs, members, env);
     }
 

@@ -10,15 +10,15 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.pg.scrub.InconsistentSnapSet;
-import io.spirula.common.pg.scrub.ScrubListing;
 import io.spirula.common.pg.scrub.ScrubMap;
 import io.spirula.common.pg.scrub.ScrubObject;
+import io.spirula.common.pg.scrub.ScrubResultPage;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.layout.Redundancy;
+import io.spirula.osd.layout.RedundancyScheme;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
@@ -96,7 +96,8 @@ class SnapSetCheckTest {
         if (snapSet != null) {
             attributes.put(SnapSet.ATTRIBUTE, snapSet);
         }
-        return new ScrubObject(size, false, attributes, null, null, ScrubObject.Errors.NONE, ScrubObject.Omap.NONE);
+        return new ScrubObject(
+                size, false, attributes, null, null, ScrubObject.LocalScrubErrors.NONE, ScrubObject.OmapSizeStats.NONE);
     }
 
     private void damage(String name) {
@@ -154,11 +155,11 @@ class SnapSetCheckTest {
         for (TreeMap<ObjectId, ScrubObject> copy : copies) {
             maps.put(PgShard.replica(maps.size()), new ScrubMap(copy, EVersion.ZERO, EVersion.ZERO));
         }
-        return new ScrubComparison(
+        return new ScrubMapComparison(
                         PG,
                         PgShard.replica(0),
                         ScrubFlags.requested(true, false),
-                        Redundancy.REPLICATED,
+                        RedundancyScheme.REPLICATED,
                         1 << 20,
                         Duration.ofHours(2),
                         o -> null)
@@ -174,7 +175,7 @@ class SnapSetCheckTest {
 
     /** Returns the inconsistent snap sets in the order in which clients list them, page by page. */
     private static List<String> listed(ScrubFindings findings) {
-        MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         CollectionId collection = CollectionId.of(PG);
         ObjectId own = ObjectId.head(1, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, 0);
         Transaction made = new Transaction()
@@ -186,8 +187,8 @@ class SnapSetCheckTest {
         List<String> lines = new ArrayList<>();
         ObjectId last = own;
         while (true) {
-            ScrubListing.Request next =
-                    new ScrubListing.Request(0, true, last.name(), last.namespace(), last.snap(), 10);
+            ScrubResultPage.Request next =
+                    new ScrubResultPage.Request(0, true, last.name(), last.namespace(), last.snap(), 10);
             List<Bytes> page = results.list(next, 1).found();
             for (Bytes encoded : page) {
                 InconsistentSnapSet one = InconsistentSnapSet.CODEC.fromBytes(encoded);

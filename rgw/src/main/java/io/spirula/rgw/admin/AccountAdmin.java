@@ -1,7 +1,7 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.AccountRegistry;
@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@code radosgw-admin account create}, {@code get} and {@code rm}, with the options and output of Ceph 19.
  */
-public record AccountAdmin(ObjectGateway gateway, AccountRegistry accounts) {
-    public AccountAdmin(ObjectGateway gateway) {
+public record AccountAdmin(GatewayStorageLayer gateway, AccountRegistry accounts) {
+    public AccountAdmin(GatewayStorageLayer gateway) {
         this(gateway, new AccountRegistry(gateway));
     }
 

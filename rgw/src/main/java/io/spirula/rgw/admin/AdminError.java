@@ -1,12 +1,12 @@
 package io.spirula.rgw.admin;
 
-import io.spirula.rgw.message.ErrorKind;
+import io.spirula.rgw.message.ApiErrorCode;
 import io.spirula.rgw.message.S3Error;
 
 /**
  * The kinds of errors of administrative functions, with the exit code of radosgw-admin and the error of the REST API.
  */
-public enum AdminError implements ErrorKind {
+public enum AdminError implements ApiErrorCode {
     INVALID(22, S3Error.INVALID_ARGUMENT),
     NO_SUCH_USER(2, S3Error.NO_SUCH_USER),
     /** NoSuchUser for the commands that exit with EINVAL instead of ENOENT in Ceph's radosgw-admin. */

@@ -3,7 +3,7 @@ package io.spirula.rgw.admin;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.StorageUsage;
@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Shows, changes and removes buckets. Errors have the texts of Ceph's radosgw-admin. */
-public record BucketAdmin(ObjectGateway gateway) {
+public record BucketAdmin(GatewayStorageLayer gateway) {
     private static final String NOT_FOUND = "(2) No such file or directory";
 
     /** Returns the bucket that the parameters name as BUCKET or TENANT/BUCKET. */
@@ -57,7 +57,7 @@ public record BucketAdmin(ObjectGateway gateway) {
      */
     public CompletableFuture<Void> check(Bucket bucket, Formatter out) {
         StorageUsage.Sum sum = new StorageUsage.Sum();
-        return new BucketContents(gateway.objects(bucket))
+        return new BucketObjectWalker(gateway.objects(bucket))
                 .each(entry -> {
                     if (!entry.version().deleteMarker()) {
                         sum.add(StorageUsage.ofObject(entry.version().size()));
@@ -102,7 +102,7 @@ public record BucketAdmin(ObjectGateway gateway) {
      */
     public CompletableFuture<Long> changeOwner(AdminParameters parameters) {
         return link(parameters)
-                .thenCompose(bucket -> new BucketContents(gateway.objects(bucket)).each(entry -> {
+                .thenCompose(bucket -> new BucketObjectWalker(gateway.objects(bucket)).each(entry -> {
                     UnaryOperator<ObjectVersion> edit = version -> version.withOwner(bucket.owner());
                     return gateway.objects(bucket)
                             .update(entry.key(), entry.version().id(), edit);
@@ -123,7 +123,7 @@ public record BucketAdmin(ObjectGateway gateway) {
         AdminException missing = AdminError.NO_SUCH_BUCKET.exception(NOT_FOUND);
         return find(parameters, missing)
                 .thenCompose(bucket -> (parameters.isOn("purge-objects")
-                                ? new BucketContents(gateway.objects(bucket)).purge()
+                                ? new BucketObjectWalker(gateway.objects(bucket)).purge()
                                 : CompletableFuture.<Void>completedFuture(null))
                         .thenCompose(x -> gateway.buckets().remove(bucket)));
     }

@@ -3,7 +3,7 @@ package io.spirula.rgw.admin;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Implements {@code radosgw-admin metadata list} and {@code metadata get}, with keys such as {@code user:alice}. */
-public record MetadataAdmin(ObjectGateway gateway) {
+public record MetadataAdmin(GatewayStorageLayer gateway) {
     private static final int PAGE = 1000;
     private static final List<String> SECTIONS = List.of("bucket", "bucket.instance", "otp", "user");
 

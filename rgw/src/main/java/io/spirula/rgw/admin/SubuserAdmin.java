@@ -1,13 +1,13 @@
 package io.spirula.rgw.admin;
 
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and removes subusers: names with keys of their own, which may be allowed to do less. */
-public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
+public record SubuserAdmin(GatewayStorageLayer gateway, UserAdmin users) {
     private static String setting(AdminParameters parameters) {
         AdminError.INVALID.throwIf(parameters.subuser().isEmpty(), "unable to parse request, empty subuser name");
         return UserSettingNames.SUBUSER + parameters.subuser();
@@ -30,8 +30,8 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
         String setting = setting(parameters);
         String access = access(parameters);
         String type = parameters.text("key-type").equals("s3") ? "s3" : "swift";
-        AccessKeyChange key =
-                new AccessKeyChange(gateway, parameters.with("key-type", type).with("gen-secret", ""));
+        AccessKeyEditor key =
+                new AccessKeyEditor(gateway, parameters.with("key-type", type).with("gen-secret", ""));
         return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             User changed = user.settings().containsKey(setting)
                     ? user
@@ -43,7 +43,7 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
     public CompletableFuture<User> modify(AdminParameters parameters) {
         String setting = setting(parameters);
         String access = access(parameters);
-        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
         return users.edit(parameters.user(), UserAdmin.notLoaded(), user -> {
             if (!user.settings().containsKey(setting)) {
                 throw AdminError.NO_SUCH_SUBUSER.exception("unable to modify subuser, subuser does not exist");

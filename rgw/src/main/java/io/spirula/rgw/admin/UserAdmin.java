@@ -9,7 +9,7 @@ import static io.spirula.common.config.RgwConf.RGW_USER_MAX_BUCKETS;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and removes users. Errors have the texts of Ceph's radosgw-admin. */
-public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
+public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
     private static final int MAX_ATTEMPTS = 20;
     private static final String NOT_LOADED = "user info was not populated";
 
@@ -74,7 +74,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
     }
 
     public CompletableFuture<User> create(AdminParameters parameters) {
-        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
         String id = parameters.user();
         if (parameters.text("display-name").isEmpty()) {
             throw invalidParameters("no display name specified");
@@ -88,9 +88,9 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
             }
             User user =
                     apply(defaults.newUser(id, parameters.text("display-name")), parameters, "unable to create user");
-            AccessKeyChange wanted = key.isWanted()
+            AccessKeyEditor wanted = key.isWanted()
                     ? key
-                    : new AccessKeyChange(gateway, new AdminParameters(Map.of("gen-access-key", "")));
+                    : new AccessKeyEditor(gateway, new AdminParameters(Map.of("gen-access-key", "")));
             User complete = during("unable to create user, unable to create access key", wanted::add, user);
             return new AccountAdmin(gateway).join(complete, parameters).thenCompose(this::add);
         });
@@ -198,7 +198,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         if (parameters.has("account-id") || parameters.has("account-root")) {
             throw invalidParameters("only new users can join an account");
         }
-        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
         return edit(parameters.user(), notFound(), user -> {
             User changed = apply(user, parameters, "unable to modify user");
             return key.isWanted()
@@ -240,7 +240,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
                         "unable to remove user, must specify purge data to remove user with buckets");
             }
             Bucket bucket = buckets.getFirst();
-            return new BucketContents(gateway.objects(bucket))
+            return new BucketObjectWalker(gateway.objects(bucket))
                     .purge()
                     .thenCompose(x -> gateway.buckets().remove(bucket))
                     .thenApply(x -> true);
@@ -248,12 +248,12 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
     }
 
     public CompletableFuture<User> addKey(AdminParameters parameters) {
-        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
         return changeKey(parameters, key.isWanted() || key.isSwift(), key::add);
     }
 
     public CompletableFuture<User> removeKey(AdminParameters parameters) {
-        AccessKeyChange key = new AccessKeyChange(gateway, parameters);
+        AccessKeyEditor key = new AccessKeyEditor(gateway, parameters);
         return changeKey(parameters, parameters.has("access-key") || key.isSwift(), key::remove);
     }
 

@@ -28,8 +28,8 @@ public record AuthenticatedRequest(
     /** Returns the time at which a URL or a form was signed with version 4, or null for other requests. */
     public @Nullable Instant presignedAt() {
         return switch (type) {
-            case QUERY_V4 -> RequestTime.parse(request.query().get("X-Amz-Date", ""));
-            case FORM_V4 -> RequestTime.parse(request.headers().get("x-amz-date", ""));
+            case QUERY_V4 -> SignedRequestTimeCheck.parse(request.query().get("X-Amz-Date", ""));
+            case FORM_V4 -> SignedRequestTimeCheck.parse(request.headers().get("x-amz-date", ""));
             default -> null;
         };
     }

@@ -90,7 +90,7 @@ public final class Authenticator {
                     ? Hmac.hex(Hmac.sha256(scope.signingKey(key.secret()), policy))
                     : Base64.getEncoder().encodeToString(Hmac.sha1(key.secret(), policy));
             if (!Hmac.same(expected, signature)) {
-                throw SignatureMismatch.of(accessKey, signature, policy);
+                throw SignatureMismatchErrors.of(accessKey, signature, policy);
             }
             PostPolicy allowed = PostPolicy.parse(policy);
             allowed.check(fields, bucket, clock.now());

@@ -24,7 +24,7 @@ final class AwsChunkedBody extends AbstractByteSource {
     private static final String SIGNATURE = "chunk-signature=";
     private static final String TRAILER_SIGNATURE = "x-amz-trailer-signature";
 
-    private final BodyReader in;
+    private final RequestBodyLineReader in;
     private final @Nullable ChunkSignatures signatures;
     private final Set<String> announced = new HashSet<>();
     private final Headers trailer;
@@ -46,7 +46,7 @@ final class AwsChunkedBody extends AbstractByteSource {
      * @param length the length of the decoded body; -1 if it is not known
      */
     AwsChunkedBody(ByteSource in, @Nullable ChunkSignatures signatures, Headers headers, Headers trailer, long length) {
-        this.in = new BodyReader(in);
+        this.in = new RequestBodyLineReader(in);
         this.signatures = signatures;
         this.trailer = trailer;
         this.length = length;

@@ -44,7 +44,7 @@ public record FormUpload(Headers fields, ByteSource file) {
         if (boundary.isEmpty() || boundary.length() > BOUNDARY_MAX) {
             return CompletableFuture.failedFuture(S3Error.MALFORMED_POST_REQUEST.exception());
         }
-        Parser parser = new Parser(new BodyReader(request.body()), boundary);
+        MultipartFormParser parser = new MultipartFormParser(new RequestBodyLineReader(request.body()), boundary);
         return AsyncLoop.whileTrue(parser::part).thenApply(done -> parser.upload());
     }
 
@@ -75,15 +75,15 @@ public record FormUpload(Headers fields, ByteSource file) {
     }
 
     /** Reads the parts of a form one after the other. */
-    private static final class Parser {
-        private final BodyReader in;
+    private static final class MultipartFormParser {
+        private final RequestBodyLineReader in;
         private final Bytes delimiter;
         private final Headers fields = new Headers();
         private String fileName = "";
         private boolean begun;
         private int size;
 
-        Parser(BodyReader in, String boundary) {
+        MultipartFormParser(RequestBodyLineReader in, String boundary) {
             this.in = in;
             this.delimiter = Bytes.wrap(("\r\n--" + boundary).getBytes(StandardCharsets.ISO_8859_1));
         }
@@ -171,10 +171,10 @@ public record FormUpload(Headers fields, ByteSource file) {
 
     /** The file in a form. It ends when the whole form has been read. */
     private static final class FileContent extends AbstractByteSource {
-        private final BodyReader in;
+        private final RequestBodyLineReader in;
         private final Bytes delimiter;
 
-        FileContent(BodyReader in, Bytes delimiter) {
+        FileContent(RequestBodyLineReader in, Bytes delimiter) {
             this.in = in;
             this.delimiter = delimiter;
         }

@@ -52,7 +52,7 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
             throw S3Error.INVALID_ARGUMENT.exception(
                     "AWS authorization header is invalid.  Expected AwsAccessKeyId:signature");
         }
-        RequestTime.signed(headers.get("x-amz-date"), headers.get("date"), now);
+        SignedRequestTimeCheck.signed(headers.get("x-amz-date"), headers.get("date"), now);
         String date = headers.has("x-amz-date") ? "" : headers.get("date", "");
         return new SignatureV2(credentials.substring(0, colon), credentials.substring(colon + 1), date, false);
     }
@@ -101,7 +101,7 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
                 }
             }
         }
-        throw SignatureMismatch.of(
+        throw SignatureMismatchErrors.of(
                 accessKey, signature, signedText(request, headers, resource + subresources, contentType));
     }
 

@@ -50,7 +50,8 @@ record SignatureV4(
         if (scope == null || signature.isEmpty()) {
             throw S3Error.AUTHORIZATION_HEADER_MALFORMED.exception();
         }
-        String time = RequestTime.basic(RequestTime.signed(headers.get("x-amz-date"), headers.get("date"), now));
+        String time = SignedRequestTimeCheck.basic(
+                SignedRequestTimeCheck.signed(headers.get("x-amz-date"), headers.get("date"), now));
         if (!time.startsWith(scope.date())) {
             throw S3Error.AUTHORIZATION_HEADER_MALFORMED.exception("The credential's date is not that of the request.");
         }
@@ -63,7 +64,7 @@ record SignatureV4(
         String signature = query.get("X-Amz-Signature", "");
         List<String> signed = names(query.get("X-Amz-SignedHeaders", ""));
         String time = query.get("X-Amz-Date", "");
-        Instant start = time.endsWith("Z") ? RequestTime.parse(time) : null;
+        Instant start = time.endsWith("Z") ? SignedRequestTimeCheck.parse(time) : null;
         if (!query.get("X-Amz-Algorithm", "").equals(ALGORITHM)
                 || scope == null
                 || signature.isEmpty()
@@ -76,7 +77,7 @@ record SignatureV4(
         if (seconds < 1 || seconds > EXPIRES_MAX) {
             throw S3Error.ACCESS_DENIED.exception("X-Amz-Expires must be a number of seconds from 1 to " + EXPIRES_MAX);
         }
-        S3Error.ACCESS_DENIED.throwIf(start.isAfter(now.plus(RequestTime.SKEW)), "Request is not yet valid");
+        S3Error.ACCESS_DENIED.throwIf(start.isAfter(now.plus(SignedRequestTimeCheck.SKEW)), "Request is not yet valid");
         Instant end = start.plusSeconds(seconds);
         if (!now.isBefore(end)) {
             throw S3Error.ACCESS_DENIED
@@ -104,8 +105,8 @@ record SignatureV4(
         String canonical = canonicalRequest(request, payload);
         String toSign = ALGORITHM + "\n" + time + "\n" + scope.text() + "\n" + Hmac.hash(canonical);
         if (!Hmac.same(Hmac.hex(Hmac.sha256(signingKey, toSign)), signature)) {
-            throw SignatureMismatch.of(scope.accessKey(), signature, toSign)
-                    .with("CanonicalRequest", SignatureMismatch.hidden(canonical));
+            throw SignatureMismatchErrors.of(scope.accessKey(), signature, toSign)
+                    .with("CanonicalRequest", SignatureMismatchErrors.hidden(canonical));
         }
         Set<String> signed = new HashSet<>(signedHeaders);
         Set<String> unsigned = new LinkedHashSet<>();

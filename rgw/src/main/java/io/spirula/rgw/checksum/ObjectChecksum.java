@@ -12,14 +12,14 @@ import java.util.List;
  */
 public record ObjectChecksum(ChecksumAlgorithm algorithm, Bytes value, int parts) {
     /** The checksum of an upload's part, and the part's length in bytes. */
-    public record Part(Bytes checksum, long length) {}
+    public record PartChecksum(Bytes checksum, long length) {}
 
     /**
      * Returns the checksum of an object that is joined from parts.
      *
      * @throws IllegalArgumentException if the algorithm does not have checksums of this type
      */
-    public static ObjectChecksum join(ChecksumAlgorithm algorithm, ChecksumType type, List<Part> parts) {
+    public static ObjectChecksum join(ChecksumAlgorithm algorithm, ChecksumType type, List<PartChecksum> parts) {
         if (type == ChecksumType.COMPOSITE) {
             RunningChecksum running = algorithm.start();
             parts.forEach(part -> running.update(part.checksum));
@@ -32,7 +32,7 @@ public record ObjectChecksum(ChecksumAlgorithm algorithm, Bytes value, int parts
         long crc = 0;
         long length = 0; // Most parts have the same length, so its factor is kept.
         long factor = polynomial.factor(0);
-        for (Part part : parts) {
+        for (PartChecksum part : parts) {
             if (part.length != length) {
                 length = part.length;
                 factor = polynomial.factor(length);

@@ -4,7 +4,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.auth.Authenticator;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.HttpFrontend;
 import io.spirula.rgw.http.PeerZoneHttpClient;
 import io.spirula.rgw.http.TlsCertificate;
@@ -15,7 +15,7 @@ import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.notification.EventQueue;
+import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
@@ -47,7 +47,7 @@ public final class GatewayServer implements AutoCloseable {
     private static final Duration EVENT_RETRY = Duration.ofSeconds(30);
 
     private final NettyReactor reactor;
-    private final ObjectGateway gateway;
+    private final GatewayStorageLayer gateway;
     private final S3Service service;
     private final HealthEndpoint health;
     private final MultisiteAgent site;
@@ -86,7 +86,8 @@ public final class GatewayServer implements AutoCloseable {
         AllowedNotificationEndpoints allowed = settings.allowedEndpoints();
         WebhookClient webhooks = new WebhookClient(reactor, EVENT_TIMEOUT, allowed::check);
         kafka = new KafkaSender(reactor, EVENT_TIMEOUT);
-        EventQueue events = new EventQueue(gateway, new EventSender(webhooks, kafka, allowed));
+        NotificationEventQueue events =
+                new NotificationEventQueue(gateway, new NotificationSender(webhooks, kafka, allowed));
         gateway.observe(events);
         repeat("send events", EVENT_RETRY, events::retry);
         if (settings.appliesLifecycle()) {
@@ -101,13 +102,13 @@ public final class GatewayServer implements AutoCloseable {
     }
 
     private static long cpuNanos() {
-        return CpuClock.THREADS.getCurrentThreadCpuTime();
+        return ThreadMxBeanHolder.THREADS.getCurrentThreadCpuTime();
     }
 
     /**
      * Holds the thread MXBean, so that the JDK's management classes are loaded only when users compete for CPU time.
      */
-    private static final class CpuClock {
+    private static final class ThreadMxBeanHolder {
         static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     }
 
@@ -115,7 +116,7 @@ public final class GatewayServer implements AutoCloseable {
     public static CompletableFuture<GatewayServer> open(
             NettyReactor reactor, GatewayStore store, GatewaySettings settings) {
         PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, settings.verifyZones());
-        return ObjectGateway.open(
+        return GatewayStorageLayer.open(
                         store, reactor.clock(), new SecureRandom(), settings.garbageDelay(), settings.encryption())
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))
                 .thenApply(site -> new GatewayServer(reactor, site, otherZones, settings));
@@ -167,7 +168,7 @@ public final class GatewayServer implements AutoCloseable {
         return counters;
     }
 
-    public ObjectGateway objects() {
+    public GatewayStorageLayer objects() {
         return gateway;
     }
 

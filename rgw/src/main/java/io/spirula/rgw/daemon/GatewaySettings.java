@@ -28,10 +28,10 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.s3.S3ServiceOptions;
-import io.spirula.rgw.s3.TrustedProxy;
+import io.spirula.rgw.s3.TrustedProxyHeaders;
 import io.spirula.rgw.sync.SyncLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +89,7 @@ public record GatewaySettings(
             AllowedNotificationEndpoints.ALL,
             true,
             true,
-            ObjectGateway.MAX_PUT_BYTES,
+            GatewayStorageLayer.MAX_PUT_BYTES,
             null);
 
     static GatewaySettings of(Config config, boolean standalone) {
@@ -115,7 +115,8 @@ public record GatewaySettings(
                         config.get(RGW_USAGE_LOG_TICK_INTERVAL),
                         config.get(RGW_ADMIN_ENTRY),
                         UserDefaults.of(config),
-                        TrustedProxy.of(config.get(RGW_TRUST_FORWARDED_HTTPS), config.get(RGW_REMOTE_ADDR_PARAM)),
+                        TrustedProxyHeaders.of(
+                                config.get(RGW_TRUST_FORWARDED_HTTPS), config.get(RGW_REMOTE_ADDR_PARAM)),
                         GatewayApi.named(RgwMain.words(apis.replace(';', ',')))),
                 new SyncLimits(
                         Math.clamp(config.get(RGW_SYNC_MAX_REQUESTS), 1, 256), config.get(RGW_SYNC_MAX_BYTES_PER_SEC)),
@@ -131,7 +132,7 @@ public record GatewaySettings(
 
     private static long maxPutBytes(Config config) {
         long bytes = config.get(RGW_MAX_PUT_SIZE);
-        if (bytes < 0 || bytes > ObjectGateway.MAX_PUT_BYTES) {
+        if (bytes < 0 || bytes > GatewayStorageLayer.MAX_PUT_BYTES) {
             throw new ConfigException("rgw_max_put_size can be up to 5G; larger objects need multipart uploads");
         }
         return bytes;

@@ -2,7 +2,7 @@ package io.spirula.rgw.daemon;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.rgw.admin.UserCaps;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param standalone whether the gateway stores its data in a local directory. The user then gets all admin
  *     capabilities, because radosgw-admin cannot open that directory while the gateway runs.
  */
-record InitialAdminUser(ObjectGateway gateway, boolean standalone) {
+record InitialAdminUser(GatewayStorageLayer gateway, boolean standalone) {
     private static final String ID = "admin";
 
     /**

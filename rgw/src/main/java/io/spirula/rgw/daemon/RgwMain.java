@@ -8,16 +8,16 @@ import static io.spirula.common.config.RgwConf.RGW_ZONE;
 
 import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.admin.AdminSocketService;
-import io.spirula.common.admin.CephRelease;
-import io.spirula.common.admin.DaemonLog;
-import io.spirula.common.admin.http.MetricsScrape;
+import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.admin.ReportedCephVersion;
+import io.spirula.common.admin.http.PrometheusScrapeHandler;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.HostName;
 import io.spirula.common.config.OptionSupportCheck;
-import io.spirula.common.daemon.DaemonOptions;
-import io.spirula.common.daemon.DaemonProgram;
+import io.spirula.common.daemon.DaemonCommandLine;
+import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
@@ -78,12 +78,12 @@ public final class RgwMain {
 
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
-    private final DaemonProgram program;
-    private final DaemonOptions options;
+    private final DaemonMainRunner program;
+    private final DaemonCommandLine options;
     private final Config config;
-    private final DaemonLog log;
+    private final DaemonLogControl log;
 
-    private RgwMain(DaemonProgram program, DaemonOptions options, DaemonLog log) {
+    private RgwMain(DaemonMainRunner program, DaemonCommandLine options, DaemonLogControl log) {
         this.log = log;
         this.program = program;
         this.options = options;
@@ -91,18 +91,18 @@ public final class RgwMain {
     }
 
     public static void main(String[] args) {
-        System.exit(run(List.of(args), DaemonLog.NONE));
+        System.exit(run(List.of(args), DaemonLogControl.NONE));
     }
 
     /** Runs the program and returns its exit code. */
-    public static int run(List<String> args, DaemonLog log) {
-        DaemonProgram program = new DaemonProgram("radosgw", Set.of(StoreException.class, RadosException.class));
+    public static int run(List<String> args, DaemonLogControl log) {
+        DaemonMainRunner program = new DaemonMainRunner("radosgw", Set.of(StoreException.class, RadosException.class));
         return program.run(() -> new RgwMain(program, parse(args), log).serve());
     }
 
-    private static DaemonOptions parse(List<String> args) {
+    private static DaemonCommandLine parse(List<String> args) {
         try {
-            return DaemonOptions.parse(
+            return DaemonCommandLine.parse(
                     args, EntityType.CLIENT, Set.of(STANDALONE, PORT, ACCESS_KEY, SECRET_KEY), System.getenv());
         } catch (ConfigException e) {
             throw new ConfigException(e.getMessage() + " (see radosgw --help)", e);
@@ -200,7 +200,7 @@ public final class RgwMain {
                 MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
                 AdminSocketService _ = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
-            MetricsScrape.Source own = metrics(
+            PrometheusScrapeHandler.MetricsCollector own = metrics(
                     MetricsEndpoint.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
             metrics.setSource(() -> SyncMetrics.add(own.read(), gateway.site(), instance()));
             if (rados != null) {
@@ -239,7 +239,7 @@ public final class RgwMain {
         }
         CommandTable commands = new CommandTable();
         new AdminCommands(config, gateway.counters()).register(commands);
-        return DaemonProgram.on(reactor, () -> AdminSocketService.open(config, commands, reactor, log));
+        return DaemonMainRunner.on(reactor, () -> AdminSocketService.open(config, commands, reactor, log));
     }
 
     /**
@@ -259,7 +259,7 @@ public final class RgwMain {
         return Map.of(
                 "id", config.name().id().replaceFirst("^rgw\\.", ""),
                 "hostname", HostName.brief(),
-                "ceph_version", CephRelease.LONG,
+                "ceph_version", ReportedCephVersion.LONG,
                 "frontend_config#0", config.get(RGW_FRONTENDS));
     }
 
@@ -272,14 +272,14 @@ public final class RgwMain {
      * Returns a metrics source that adds the gauge {@code ceph_rgw_metadata} (daemon name, host and version) to the
      * gateway's counters. Source: pybind/mgr/prometheus/module.py, RGW_METADATA.
      */
-    private MetricsScrape.Source metrics(MetricsScrape.Source counters) {
+    private PrometheusScrapeHandler.MetricsCollector metrics(PrometheusScrapeHandler.MetricsCollector counters) {
         Labels metadata = Labels.of(
                 "ceph_daemon",
                 "rgw." + config.name().id().replaceFirst("^rgw\\.", ""),
                 "hostname",
                 HostName.brief(),
                 "ceph_version",
-                CephRelease.LONG,
+                ReportedCephVersion.LONG,
                 "instance_id",
                 instance());
         return () -> counters.read()

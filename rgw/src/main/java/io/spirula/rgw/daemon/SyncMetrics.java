@@ -54,7 +54,7 @@ record SyncMetrics(PrometheusTextWriter out, MultisiteAgent site, SyncStatus sta
         ofPeers(
                 "repaired_versions",
                 "Versions that comparisons have found missing in the zone",
-                SyncStatus.Peer::repaired);
+                SyncStatus.PeerZoneSyncStatus::repaired);
         ofPeers("clock_ahead_seconds", "Time by which the zone's clock is ahead", peer -> peer.clockAheadMs() / 1e3);
     }
 
@@ -67,20 +67,23 @@ record SyncMetrics(PrometheusTextWriter out, MultisiteAgent site, SyncStatus sta
      * because a zero would mean that they are caught up.
      */
     private void ofBacklogs(String name, String help, ToDoubleFunction<SyncBacklog> value) {
-        List<SyncStatus.Peer> counted = status.peers().stream()
+        List<SyncStatus.PeerZoneSyncStatus> counted = status.peers().stream()
                 .filter(peer -> peer.backlog().countedMs() != 0)
                 .toList();
         ofPeers(counted, name, help, peer -> value.applyAsDouble(peer.backlog()));
     }
 
-    private void ofPeers(String name, String help, ToDoubleFunction<SyncStatus.Peer> value) {
+    private void ofPeers(String name, String help, ToDoubleFunction<SyncStatus.PeerZoneSyncStatus> value) {
         ofPeers(status.peers(), name, help, value);
     }
 
     private void ofPeers(
-            List<SyncStatus.Peer> peers, String name, String help, ToDoubleFunction<SyncStatus.Peer> value) {
+            List<SyncStatus.PeerZoneSyncStatus> peers,
+            String name,
+            String help,
+            ToDoubleFunction<SyncStatus.PeerZoneSyncStatus> value) {
         out.family("ceph_rgw_sync_" + name, MetricType.GAUGE, help);
-        for (SyncStatus.Peer peer : peers) {
+        for (SyncStatus.PeerZoneSyncStatus peer : peers) {
             String zone = site.membership().period().nameOf(peer.zone());
             out.sample(Labels.of("instance_id", instance, "dest_zone", zone), value.applyAsDouble(peer));
         }

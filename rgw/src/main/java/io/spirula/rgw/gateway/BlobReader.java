@@ -24,7 +24,7 @@ final class BlobReader extends AbstractByteSource {
      */
     private static final int STEP_BYTES = 1 << 20;
 
-    private final ObjectDataStore store;
+    private final ObjectDataContext store;
     private final List<BlobRef> blobs = new ArrayList<>();
     private int blob;
     private long offset;
@@ -38,7 +38,7 @@ final class BlobReader extends AbstractByteSource {
      *
      * @param from the first byte of the range, counted over all blobs
      */
-    BlobReader(ObjectDataStore store, List<BlobRef> all, long from, long length) {
+    BlobReader(ObjectDataContext store, List<BlobRef> all, long from, long length) {
         this.store = store;
         long skip = from;
         for (BlobRef ref : all) {

@@ -9,7 +9,7 @@ import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteAccumulator;
@@ -33,7 +33,7 @@ final class BlobWriter {
     /** The largest object whose data is stored inline in the bucket index. */
     static final int INLINE_BYTES = 16 << 10;
 
-    private static final long MAX_BYTES = ObjectGateway.MAX_PUT_BYTES;
+    private static final long MAX_BYTES = GatewayStorageLayer.MAX_PUT_BYTES;
     /** The maximum number of piece writes in flight per upload, if the memory budget allows them. */
     private static final int WINDOW = 4;
 
@@ -51,19 +51,23 @@ final class BlobWriter {
      * @param intent the garbage collection entry that covers the blob until an object refers to it
      */
     record WriteResult(
-            long size, String md5, Bytes inline, @Nullable BlobRef blob, GarbageEntry.@Nullable UploadIntent intent) {
+            long size,
+            String md5,
+            Bytes inline,
+            @Nullable BlobRef blob,
+            GarbageEntry.@Nullable PreUploadGcEntry intent) {
         /**
          * Adds the removal of the upload's garbage collection entry to the bucket index update that stores the object,
          * so that the data is kept.
          */
-        void adopt(RowChange change) {
+        void adopt(RowCompareAndSet change) {
             if (intent != null) {
                 intent.adopt(change);
             }
         }
     }
 
-    private final ObjectDataStore store;
+    private final ObjectDataContext store;
     private final Table table;
     private final IdGenerator names;
     private final Bytes key;
@@ -88,7 +92,7 @@ final class BlobWriter {
     private final Queue<CompletableFuture<Void>> writes = new ArrayDeque<>();
 
     BlobWriter(
-            ObjectDataStore store,
+            ObjectDataContext store,
             Table table,
             IdGenerator names,
             Bytes key,
@@ -128,7 +132,7 @@ final class BlobWriter {
      * Removes the data of a failed upload, and then fails with {@code error}. Keeps the data if the bucket index refers
      * to it, because the index update may have succeeded although its reply was lost.
      */
-    private <T> CompletableFuture<T> discard(GarbageEntry.UploadIntent intent, Throwable error) {
+    private <T> CompletableFuture<T> discard(GarbageEntry.PreUploadGcEntry intent, Throwable error) {
         return table.commit(intent.withdraw(key))
                 .exceptionally(failure -> {
                     store.background().failed(REMOVE, failure);
@@ -171,8 +175,8 @@ final class BlobWriter {
         StreamMemoryBudget.Reservation memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
         int pieceBytes = memory.pieceBytes();
         String id = names.unique();
-        GarbageEntry.UploadIntent intent =
-                GarbageEntry.UploadIntent.of(new BlobRef(place, id, expected, pieceBytes), names.now());
+        GarbageEntry.PreUploadGcEntry intent =
+                GarbageEntry.PreUploadGcEntry.of(new BlobRef(place, id, expected, pieceBytes), names.now());
         BlobStore blobs = store.blobs(place);
         if (expectedLength >= 0) { // Otherwise the first piece grows, because most objects are short.
             Bytes begun = piece.toBytes();
@@ -231,10 +235,10 @@ final class BlobWriter {
     /**
      * Removes the blob of a failed upload now, without waiting for garbage collection, because its space may be needed.
      */
-    private CompletableFuture<Boolean> remove(GarbageEntry.UploadIntent intent) {
+    private CompletableFuture<Boolean> remove(GarbageEntry.PreUploadGcEntry intent) {
         return store.blobs(place)
                 .remove(intent.cell().column().utf8(), pieces)
-                .thenCompose(x -> table.commit(new RowChange(key).remove(intent.cell())));
+                .thenCompose(x -> table.commit(new RowCompareAndSet(key).remove(intent.cell())));
     }
 
     /** Completes when the write window and the memory budget allow another piece to be written. */

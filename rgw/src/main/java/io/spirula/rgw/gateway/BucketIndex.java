@@ -5,15 +5,15 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
 import io.spirula.rgw.gateway.BucketObjects.RequiredVersionPosition;
-import io.spirula.rgw.gateway.ObjectChangeObserver.Kind;
+import io.spirula.rgw.gateway.ObjectChangeObserver.ObjectChangeKind;
 import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
@@ -40,8 +40,8 @@ record BucketIndex(
         RowUpdateQueues queues,
         IdGenerator names,
         Duration garbageDelay,
-        Observer observer,
-        Supplier<ReplicationHooks.@Nullable SyncLogWriter> journals) {
+        PreCommitObserver observer,
+        Supplier<MultisiteCallbacks.@Nullable SyncLogWriter> journals) {
     static final String OBJECTS = "objects";
     static final String BYTES = "bytes";
     static final String ROUNDED = "rounded";
@@ -63,15 +63,15 @@ record BucketIndex(
          * Returns the new object version. Adds any further index entries of the version, such as its inline data, to
          * {@code change}.
          */
-        ObjectVersion finish(String order, RowChange change);
+        ObjectVersion finish(String order, RowCompareAndSet change);
     }
 
     /**
      * A callback that sees each bucket index change before its commit. It returns a task to run once the change is
      * durable.
      */
-    interface Observer {
-        Runnable observe(Kind kind, Bytes key, ObjectVersion version, RowChange change);
+    interface PreCommitObserver {
+        Runnable observe(ObjectChangeKind kind, Bytes key, ObjectVersion version, RowCompareAndSet change);
     }
 
     /**
@@ -79,14 +79,14 @@ record BucketIndex(
      * bucket index update.
      */
     interface MetadataEdit {
-        ObjectVersion apply(ObjectVersion version, RowChange change);
+        ObjectVersion apply(ObjectVersion version, RowCompareAndSet change);
     }
 
     /**
      * One attempt at a read-modify-write of an object key's bucket index entries, given the entries as they were just
      * read.
      */
-    private interface Mutation<T> {
+    private interface KeyUpdateAttempt<T> {
         CompletableFuture<AttemptOutcome<T>> run(
                 @Nullable Bytes stored, @Nullable BucketIndexEntry row, @Nullable Bytes removedNull);
     }
@@ -97,7 +97,7 @@ record BucketIndex(
      * @param withBody whether to fetch the version's inline data or part list in the same read, if possible
      */
     CompletableFuture<@Nullable ObjectVersion> find(Bytes key, @Nullable String id, boolean withBody) {
-        TableCell body = BucketIndexEntry.body(id == null ? "null" : id);
+        CellAddress body = BucketIndexEntry.body(id == null ? "null" : id);
         return table.read(key, withBody ? List.of(BucketIndexEntry.CELL, body) : List.of(BucketIndexEntry.CELL))
                 .thenCompose(cells -> {
                     Bytes stored = stored(cells);
@@ -127,7 +127,7 @@ record BucketIndex(
      * null if the version does not exist.
      */
     private record NoncurrentVersionCell(
-            TableCell cell, @Nullable Bytes stored) {
+            CellAddress cell, @Nullable Bytes stored) {
         @Nullable
         ObjectVersion version() {
             return stored == null ? null : ObjectVersion.CODEC.fromBytes(stored);
@@ -141,7 +141,7 @@ record BucketIndex(
     private CompletableFuture<AttemptOutcome<NoncurrentVersionCell>> older(Bytes key, Bytes current, String id) {
         String order =
                 id.equals("null") ? requireNonNull(BucketIndexEntry.of(current)).olderNull() : id;
-        TableCell cell = BucketIndexEntry.older(order);
+        CellAddress cell = BucketIndexEntry.older(order);
         return table.read(key, List.of(BucketIndexEntry.CELL, cell)).thenApply(cells -> {
             Bytes now = stored(cells);
             return AttemptOutcome.doneIf(
@@ -178,17 +178,17 @@ record BucketIndex(
      */
     CompletableFuture<AttemptOutcome<ObjectVersion>> tryInsert(
             Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, int number) {
-        Mutation<ObjectVersion> insertion = insertion(key, condition, draft, false);
+        KeyUpdateAttempt<ObjectVersion> insertion = insertion(key, condition, draft, false);
         return number > 0 || queues.hasQueue(key) ? queues.add(key, () -> once(key, insertion)) : once(key, insertion);
     }
 
-    private Mutation<ObjectVersion> insertion(
+    private KeyUpdateAttempt<ObjectVersion> insertion(
             Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, boolean yields) {
         return (stored, row, removedNull) -> {
             condition.accept(row == null ? null : row.current());
-            RowChange change = new RowChange(key).expect(BucketIndexEntry.CELL, stored);
+            RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, stored);
             // Cells of the replaced version come first, because the new one may use them again.
-            RowChange own = new RowChange(key);
+            RowCompareAndSet own = new RowCompareAndSet(key);
             ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, yields), own);
             CompletableFuture<Void> replaced = CompletableFuture.completedFuture(null);
             String olderNull = "";
@@ -221,7 +221,7 @@ record BucketIndex(
                 change.addAll(own);
                 change.put(BucketIndexEntry.CELL, next.toBytes());
                 BucketIndexEntry.count(change, version, 1);
-                Kind kind = version.deleteMarker() ? Kind.MARKED : Kind.CREATED;
+                ObjectChangeKind kind = version.deleteMarker() ? ObjectChangeKind.MARKED : ObjectChangeKind.CREATED;
                 return commit(change, version, observe(kind, key, version, change));
             });
         };
@@ -239,7 +239,7 @@ record BucketIndex(
                 condition.accept(null);
                 return CompletableFuture.completedFuture(AttemptOutcome.done(new DeleteResult(null, null)));
             }
-            RowChange change = new RowChange(key).expect(BucketIndexEntry.CELL, stored);
+            RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, stored);
             if (id == null || row.current().id().equals(id)) {
                 condition.accept(row.current());
                 if (id == null && (!row.current().isNull() || row.current().hasLock())) {
@@ -267,7 +267,7 @@ record BucketIndex(
 
     /** Removes the current version. The next older one takes its place. */
     private CompletableFuture<AttemptOutcome<DeleteResult>> deleteCurrent(
-            Bytes key, BucketIndexEntry row, RequiredVersionPosition rank, RowChange change) {
+            Bytes key, BucketIndexEntry row, RequiredVersionPosition rank, RowCompareAndSet change) {
         S3Error.PRECONDITION_FAILED.throwIf(rank == RequiredVersionPosition.OLDER);
         return table.scanUpTo(TableSection.VERSION, key, Bytes.EMPTY, key, 1).thenCompose(page -> {
             S3Error.PRECONDITION_FAILED.throwIf(
@@ -278,20 +278,23 @@ record BucketIndex(
         });
     }
 
-    private CompletableFuture<AttemptOutcome<DeleteResult>> remove(Bytes key, ObjectVersion version, RowChange change) {
+    private CompletableFuture<AttemptOutcome<DeleteResult>> remove(
+            Bytes key, ObjectVersion version, RowCompareAndSet change) {
         return discard(key, version, change)
-                .thenCompose(x ->
-                        commit(change, new DeleteResult(version, null), observe(Kind.REMOVED, key, version, change)));
+                .thenCompose(x -> commit(
+                        change,
+                        new DeleteResult(version, null),
+                        observe(ObjectChangeKind.REMOVED, key, version, change)));
     }
 
     /** Changes a version's metadata. Fails with NoSuchKey or NoSuchVersion if it does not exist. */
     CompletableFuture<ObjectVersion> update(Bytes key, @Nullable String id, MetadataEdit edit) {
         return change(key, (stored, row, removedNull) -> {
-            RowChange change = new RowChange(key).expect(BucketIndexEntry.CELL, stored);
+            RowCompareAndSet change = new RowCompareAndSet(key).expect(BucketIndexEntry.CELL, stored);
             if (row != null && (id == null || row.current().id().equals(id))) {
                 ObjectVersion edited = edit(row.current(), edit, change);
                 change.put(BucketIndexEntry.CELL, new BucketIndexEntry(edited, row.olderNull()).toBytes());
-                return commit(change, edited, observe(Kind.UPDATED, key, edited, change));
+                return commit(change, edited, observe(ObjectChangeKind.UPDATED, key, edited, change));
             }
             if (stored == null || id == null) {
                 throw new S3Exception(id == null ? S3Error.NO_SUCH_KEY : S3Error.NO_SUCH_VERSION);
@@ -301,7 +304,7 @@ record BucketIndex(
                         ObjectVersion version = S3Error.NO_SUCH_VERSION.throwIfNull(found.version());
                         ObjectVersion edited = edit(version, edit, change);
                         change.replace(found.cell(), found.stored(), ObjectVersion.CODEC.toBytes(edited));
-                        return commit(change, edited, observe(Kind.UPDATED, key, edited, change));
+                        return commit(change, edited, observe(ObjectChangeKind.UPDATED, key, edited, change));
                     }));
         });
     }
@@ -312,26 +315,26 @@ record BucketIndex(
      * let that deletion win.
      */
     private String nextOrder(
-            @Nullable BucketIndexEntry row, @Nullable Bytes removedNull, RowChange change, boolean yields) {
-        ReplicationHooks.SyncLogWriter journal = journals.get();
+            @Nullable BucketIndexEntry row, @Nullable Bytes removedNull, RowCompareAndSet change, boolean yields) {
+        MultisiteCallbacks.SyncLogWriter journal = journals.get();
         String newest = row == null ? "" : row.current().order();
         if (journal == null) {
             return names.order(newest);
         }
-        change.expect(ReplicationHooks.REMOVED_NULL, removedNull);
+        change.expect(MultisiteCallbacks.REMOVED_NULL, removedNull);
         String removed = removedNull == null ? newest : journal.removedOrder(removedNull);
         String last = newest.isEmpty() || removed.compareTo(newest) < 0 ? removed : newest;
         return yields && !last.isEmpty() ? names.orderJustAfter(last) : names.order(last);
     }
 
-    private ObjectVersion edit(ObjectVersion version, MetadataEdit edit, RowChange change) {
+    private ObjectVersion edit(ObjectVersion version, MetadataEdit edit, RowCompareAndSet change) {
         ObjectVersion edited = edit.apply(version, change);
-        ReplicationHooks.SyncLogWriter journal = journals.get();
+        MultisiteCallbacks.SyncLogWriter journal = journals.get();
         return journal == null ? edited : journal.stamp(version, edited);
     }
 
-    private Runnable observe(Kind kind, Bytes key, ObjectVersion version, RowChange change) {
-        ReplicationHooks.SyncLogWriter journal = journals.get();
+    private Runnable observe(ObjectChangeKind kind, Bytes key, ObjectVersion version, RowCompareAndSet change) {
+        MultisiteCallbacks.SyncLogWriter journal = journals.get();
         Runnable observed = observer.observe(kind, key, version, change);
         if (journal == null) {
             return observed;
@@ -370,7 +373,7 @@ record BucketIndex(
      * address as the old one.
      */
     private CompletableFuture<@Nullable Bytes> findBody(Bytes key, ObjectVersion version) {
-        TableCell cell = BucketIndexEntry.body(version);
+        CellAddress cell = BucketIndexEntry.body(version);
         return table.read(key, List.of(BucketIndexEntry.CELL, cell)).thenApply(cells -> {
             BucketIndexEntry row = BucketIndexEntry.of(cells.get(BucketIndexEntry.CELL));
             return row != null && row.hasBodyOf(version) ? cells.get(cell) : null;
@@ -382,13 +385,13 @@ record BucketIndex(
      * the version has an Object Lock. That can happen only to a request that began before Object Lock was enabled on
      * the bucket.
      */
-    private CompletableFuture<Void> replace(Bytes key, ObjectVersion version, RowChange change) {
+    private CompletableFuture<Void> replace(Bytes key, ObjectVersion version, RowCompareAndSet change) {
         S3Error.OPERATION_ABORTED.throwIf(version.hasLock());
         return discard(key, version, change);
     }
 
     /** Adds the removal of a version's data to a change. */
-    private CompletableFuture<Void> discard(Bytes key, ObjectVersion version, RowChange change) {
+    private CompletableFuture<Void> discard(Bytes key, ObjectVersion version, RowCompareAndSet change) {
         BucketIndexEntry.count(change, version, -1);
         ObjectVersion.DataLocation content = version.content();
         if (content.place() != DataLayout.PARTS) {
@@ -408,14 +411,14 @@ record BucketIndex(
     }
 
     /** Adds a garbage collection entry for blobs to a change. */
-    void discard(List<BlobRef> blobs, RowChange change) {
+    void discard(List<BlobRef> blobs, RowCompareAndSet change) {
         if (!blobs.isEmpty()) {
             GarbageEntry garbage = new GarbageEntry(names.now().plus(garbageDelay), new ArrayList<>(blobs));
             change.put(GarbageEntry.cell(names.unique()), GarbageEntry.CODEC.toBytes(garbage));
         }
     }
 
-    private <T> CompletableFuture<AttemptOutcome<T>> commit(RowChange change, T result, Runnable committed) {
+    private <T> CompletableFuture<AttemptOutcome<T>> commit(RowCompareAndSet change, T result, Runnable committed) {
         return table.commit(change).thenApply(held -> {
             if (held) {
                 committed.run();
@@ -428,7 +431,7 @@ record BucketIndex(
      * Runs a read-modify-write of an object key's index entries, and retries after conflicts. After a conflict, this
      * gateway queues its updates of that key, so that no update starves.
      */
-    private <T> CompletableFuture<T> change(Bytes key, Mutation<T> attempt) {
+    private <T> CompletableFuture<T> change(Bytes key, KeyUpdateAttempt<T> attempt) {
         if (queues.hasQueue(key)) {
             return queues.add(key, () -> repeat(number -> once(key, attempt)));
         }
@@ -438,17 +441,17 @@ record BucketIndex(
                         : queues.add(key, () -> repeat(number -> once(key, attempt))));
     }
 
-    private <T> CompletableFuture<AttemptOutcome<T>> once(Bytes key, Mutation<T> attempt) {
+    private <T> CompletableFuture<AttemptOutcome<T>> once(Bytes key, KeyUpdateAttempt<T> attempt) {
         boolean isAlone = journals.get() == null;
         return table.read(
                         key,
                         isAlone
                                 ? List.of(BucketIndexEntry.CELL)
-                                : List.of(BucketIndexEntry.CELL, ReplicationHooks.REMOVED_NULL))
+                                : List.of(BucketIndexEntry.CELL, MultisiteCallbacks.REMOVED_NULL))
                 .thenCompose(cells -> attempt.run(
                         stored(cells),
                         BucketIndexEntry.of(stored(cells)),
-                        isAlone ? null : cells.get(ReplicationHooks.REMOVED_NULL)));
+                        isAlone ? null : cells.get(MultisiteCallbacks.REMOVED_NULL)));
     }
 
     /** Retries a change until it commits. Fails with OperationAborted after {@link #MAX_ATTEMPTS} attempts. */
@@ -459,7 +462,7 @@ record BucketIndex(
         });
     }
 
-    private static @Nullable Bytes stored(Map<TableCell, Bytes> cells) {
+    private static @Nullable Bytes stored(Map<CellAddress, Bytes> cells) {
         return cells.get(BucketIndexEntry.CELL);
     }
 }

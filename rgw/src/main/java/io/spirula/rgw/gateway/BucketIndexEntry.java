@@ -3,9 +3,9 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param olderNull the sort key of the null version if it is noncurrent; otherwise empty
  */
 public record BucketIndexEntry(ObjectVersion current, String olderNull) {
-    public static final TableCell CELL = new TableCell(TableSection.CURRENT);
+    public static final CellAddress CELL = new CellAddress(TableSection.CURRENT);
 
     public Bytes toBytes() {
         return new Encoder().put(ObjectVersion.CODEC, current).string(olderNull).toBytes();
@@ -46,33 +46,33 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
      *
      * @param older the first page of the key's noncurrent versions, newest first
      */
-    public @Nullable BucketIndexEntry withoutCurrent(Table.Page older, RowChange change) {
+    public @Nullable BucketIndexEntry withoutCurrent(Table.Page older, RowCompareAndSet change) {
         if (older.entries().isEmpty()) {
             return null;
         }
         Bytes value = older.entries().getFirst().value();
         ObjectVersion next = ObjectVersion.CODEC.fromBytes(value);
-        TableCell cell = older(next.order());
+        CellAddress cell = older(next.order());
         change.remove(cell, value); // It may be deleted or changed at the same time.
         return new BucketIndexEntry(next, next.isNull() ? "" : olderNull);
     }
 
     /** Returns the bucket index address of the noncurrent version with this sort key. */
-    public static TableCell older(String order) {
-        return new TableCell(TableSection.VERSION, Bytes.of(order));
+    public static CellAddress older(String order) {
+        return new CellAddress(TableSection.VERSION, Bytes.of(order));
     }
 
     /** Returns the bucket index address of a version's inline data or its list of parts. */
-    static TableCell body(ObjectVersion version) {
+    static CellAddress body(ObjectVersion version) {
         return body(version.id());
     }
 
-    public static TableCell body(String versionId) {
-        return new TableCell(TableSection.BODY, Bytes.of(versionId));
+    public static CellAddress body(String versionId) {
+        return new CellAddress(TableSection.BODY, Bytes.of(versionId));
     }
 
     /** Adds a version to the bucket's counters, or subtracts it if {@code sign} is -1. */
-    public static void count(RowChange change, ObjectVersion version, int sign) {
+    public static void count(RowCompareAndSet change, ObjectVersion version, int sign) {
         if (version.deleteMarker()) {
             change.add(BucketIndex.PLACEHOLDERS, sign);
         } else {

@@ -7,6 +7,7 @@ import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.FutureFailures;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * does not authorize requests.
  */
 public final class BucketObjects {
-    private final ObjectDataStore store;
+    private final ObjectDataContext store;
     private final Bucket bucket;
     private final BucketIndex index;
     private final QuotaEnforcer quotas;
@@ -51,7 +52,7 @@ public final class BucketObjects {
      *     owner again
      */
     BucketObjects(
-            ObjectDataStore store, Bucket bucket, BucketIndex index, QuotaEnforcer quotas, @Nullable User sender) {
+            ObjectDataContext store, Bucket bucket, BucketIndex index, QuotaEnforcer quotas, @Nullable User sender) {
         this.store = store;
         this.bucket = bucket;
         this.index = index;
@@ -87,7 +88,7 @@ public final class BucketObjects {
     }
 
     /** Runs a write with its object count and size reserved against the quotas; see {@link QuotaEnforcer#upload}. */
-    <T> CompletableFuture<T> counted(int objects, long size, QuotaEnforcer.ReservedWrite<T> storing) {
+    <T> CompletableFuture<T> counted(int objects, long size, QuotaEnforcer.QuotaReservedWriteAction<T> storing) {
         return quotas.upload(bucket, sender, objects, size, storing);
     }
 
@@ -206,16 +207,16 @@ public final class BucketObjects {
                 check -> index.insert(key, check, draft, yields).thenApply(version -> new DeleteResult(null, version));
         return mark.apply(condition.andThen(this::requireEffect))
                 .exceptionallyCompose(FutureFailures.on(
-                        RedundantDeleteMarker.class, () -> ifQuotasAdmit(() -> mark.apply(condition))));
+                        RedundantDeleteMarkerException.class, () -> ifQuotasAdmit(() -> mark.apply(condition))));
     }
 
     /**
-     * Throws {@link RedundantDeleteMarker} if a new delete marker would hide no object. While versioning is suspended,
-     * a marker on top of another one is still written, because it replaces the key's older null version.
+     * Throws {@link RedundantDeleteMarkerException} if a new delete marker would hide no object. While versioning is
+     * suspended, a marker on top of another one is still written, because it replaces the key's older null version.
      */
     private void requireEffect(@Nullable ObjectVersion current) {
         if (current == null || current.deleteMarker() && bucket.versioning() == Versioning.ENABLED) {
-            throw new RedundantDeleteMarker();
+            throw new RedundantDeleteMarkerException();
         }
     }
 
@@ -232,7 +233,7 @@ public final class BucketObjects {
     }
 
     /** Aborts the insertion of a delete marker because the key has no current object that the marker would hide. */
-    private static final class RedundantDeleteMarker extends RuntimeException {}
+    private static final class RedundantDeleteMarkerException extends RuntimeException {}
 
     /**
      * Deletes a version permanently. Fails with PreconditionFailed if its position among the key's versions no longer

@@ -2,11 +2,11 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
@@ -76,16 +76,16 @@ public final class BucketRegistry {
      */
     public CompletableFuture<@Nullable Bucket> create(Bucket draft) {
         Bucket bucket = draft.copy(draft.name(), names.unique(), names.now());
-        TableCell cell = cell(bucket.tenant(), bucket.name());
+        CellAddress cell = cell(bucket.tenant(), bucket.name());
         return table.read(ROW, List.of(cell)).thenCompose(cells -> {
             if (cells.containsKey(cell)) {
                 return CompletableFuture.completedFuture(null);
             }
             // The table is listed as new until the bucket exists, so that a crash in between leaves nothing behind.
             Bytes value = Bucket.CODEC.toBytes(bucket);
-            return table.commit(new RowChange(ROW).put(listed(NEW, bucket), value))
+            return table.commit(new RowCompareAndSet(ROW).put(listed(NEW, bucket), value))
                     .thenCompose(x -> store.createTable(bucket.table()))
-                    .thenCompose(x -> table.commit(new RowChange(ROW)
+                    .thenCompose(x -> table.commit(new RowCompareAndSet(ROW)
                             .replace(cell, null, value)
                             .put(owned(bucket), Bytes.EMPTY)
                             .remove(listed(NEW, bucket), value)))
@@ -100,8 +100,8 @@ public final class BucketRegistry {
      * again. Returns false if the name is taken.
      */
     public CompletableFuture<Boolean> restore(Bucket bucket) {
-        TableCell cell = cell(bucket.tenant(), bucket.name());
-        RowChange change = new RowChange(ROW)
+        CellAddress cell = cell(bucket.tenant(), bucket.name());
+        RowCompareAndSet change = new RowCompareAndSet(ROW)
                 .replace(cell, null, Bucket.CODEC.toBytes(bucket))
                 .put(owned(bucket), Bytes.EMPTY);
         return find(bucket.tenant(), bucket.name())
@@ -117,12 +117,12 @@ public final class BucketRegistry {
     private CompletableFuture<Boolean> abandon(Bucket bucket) {
         Bytes value = Bucket.CODEC.toBytes(bucket);
         return table.commit(
-                new RowChange(ROW).remove(listed(NEW, bucket), value).put(listed(DROPPED, bucket), value));
+                new RowCompareAndSet(ROW).remove(listed(NEW, bucket), value).put(listed(DROPPED, bucket), value));
     }
 
     /** Changes a bucket. Fails with NoSuchBucket if it was removed, even if another bucket has its name now. */
     public CompletableFuture<Bucket> update(Bucket bucket, UnaryOperator<Bucket> edit) {
-        TableCell cell = cell(bucket.tenant(), bucket.name());
+        CellAddress cell = cell(bucket.tenant(), bucket.name());
         return AsyncLoop.retry(attempt -> table.read(ROW, List.of(cell)).thenCompose(cells -> {
             Bytes stored = cells.get(cell);
             Bucket before = stored == null ? null : Bucket.CODEC.fromBytes(stored);
@@ -130,7 +130,7 @@ public final class BucketRegistry {
                 throw S3Error.NO_SUCH_BUCKET.ofBucket(bucket.name());
             }
             Bucket after = edit.apply(before);
-            RowChange change = new RowChange(ROW).replace(cell, stored, Bucket.CODEC.toBytes(after));
+            RowCompareAndSet change = new RowCompareAndSet(ROW).replace(cell, stored, Bucket.CODEC.toBytes(after));
             if (!after.owner().equals(before.owner())) {
                 change.remove(owned(before)).put(owned(after), Bytes.EMPTY);
             }
@@ -144,9 +144,9 @@ public final class BucketRegistry {
      * @return false if the bucket has changed since, or if the new name is taken
      */
     public CompletableFuture<Boolean> move(Bucket before, Bucket after) {
-        TableCell from = cell(before.tenant(), before.name());
-        TableCell to = cell(after.tenant(), after.name());
-        RowChange change = new RowChange(ROW).expect(from, Bucket.CODEC.toBytes(before));
+        CellAddress from = cell(before.tenant(), before.name());
+        CellAddress to = cell(after.tenant(), after.name());
+        RowCompareAndSet change = new RowCompareAndSet(ROW).expect(from, Bucket.CODEC.toBytes(before));
         if (!from.equals(to)) {
             change.expect(to, null).remove(from);
         }
@@ -157,7 +157,7 @@ public final class BucketRegistry {
 
     /** Removes a bucket from the list of its owner's buckets. The owner can still use it. */
     public CompletableFuture<Void> unlink(Bucket bucket) {
-        return table.commit(new RowChange(ROW).remove(owned(bucket))).thenAccept(x -> {});
+        return table.commit(new RowCompareAndSet(ROW).remove(owned(bucket))).thenAccept(x -> {});
     }
 
     /**
@@ -190,9 +190,9 @@ public final class BucketRegistry {
             if (current == null) {
                 return CompletableFuture.completedFuture(false);
             }
-            TableCell cell = cell(current.tenant(), current.name());
+            CellAddress cell = cell(current.tenant(), current.name());
             Bytes value = Bucket.CODEC.toBytes(current);
-            return table.commit(new RowChange(ROW)
+            return table.commit(new RowCompareAndSet(ROW)
                             .remove(cell, value)
                             .remove(owned(current))
                             .put(listed(DROPPED, current), value))
@@ -266,7 +266,7 @@ public final class BucketRegistry {
     /** Returns whether an access to a bucket's table has failed because the bucket is being removed, or was. */
     private static boolean isRemoved(Throwable error) {
         Throwable cause = FutureFailures.cause(error);
-        return cause instanceof StoreException.Missing || cause instanceof StoreException.TableSealed;
+        return cause instanceof StoreException.TableOrBlobNotFound || cause instanceof StoreException.TableSealed;
     }
 
     /**
@@ -344,7 +344,8 @@ public final class BucketRegistry {
 
     /** Removes a deleted bucket from the garbage collection list, after its index table was dropped. */
     CompletableFuture<Void> forget(Bucket bucket) {
-        return table.commit(new RowChange(ROW).remove(listed(DROPPED, bucket))).thenAccept(x -> {});
+        return table.commit(new RowCompareAndSet(ROW).remove(listed(DROPPED, bucket)))
+                .thenAccept(x -> {});
     }
 
     /**
@@ -354,7 +355,7 @@ public final class BucketRegistry {
      *
      * @param change a change that expects the old value of each bucket that it changes
      */
-    public CompletableFuture<Void> prepare(RowChange change) {
+    public CompletableFuture<Void> prepare(RowCompareAndSet change) {
         Map<String, Bucket> before = bucketsIn(change.expected());
         Map<String, Bucket> after = bucketsIn(change.values());
         for (Bucket old : before.values()) {
@@ -368,7 +369,7 @@ public final class BucketRegistry {
         });
     }
 
-    private static Map<String, Bucket> bucketsIn(Map<TableCell, Optional<Bytes>> cells) {
+    private static Map<String, Bucket> bucketsIn(Map<CellAddress, Optional<Bytes>> cells) {
         Map<String, Bucket> byId = new TreeMap<>();
         cells.forEach((cell, value) -> value.filter(x -> cell.section() == TableSection.BUCKET)
                 .map(Bucket.CODEC::fromBytes)
@@ -390,7 +391,7 @@ public final class BucketRegistry {
      */
     public CompletableFuture<Boolean> release(Bucket orphan, boolean drop) {
         Bytes value = Bucket.CODEC.toBytes(orphan);
-        RowChange change = new RowChange(ROW).remove(listed(ORPHAN, orphan), value);
+        RowCompareAndSet change = new RowCompareAndSet(ROW).remove(listed(ORPHAN, orphan), value);
         return table.commit(drop ? change.put(listed(DROPPED, orphan), value) : change);
     }
 
@@ -400,23 +401,23 @@ public final class BucketRegistry {
     }
 
     /** Returns the address of a bucket's metadata within the table row that holds all buckets. */
-    public static TableCell cell(String tenant, String name) {
-        return new TableCell(TableSection.BUCKET, Bytes.of(tenant + "/" + name));
+    public static CellAddress cell(String tenant, String name) {
+        return new CellAddress(TableSection.BUCKET, Bytes.of(tenant + "/" + name));
     }
 
-    private static TableCell owned(Bucket bucket) {
-        return new TableCell(TableSection.OWNED_BUCKET, Bytes.of(bucket.owner() + "/" + bucket.name()));
+    private static CellAddress owned(Bucket bucket) {
+        return new CellAddress(TableSection.OWNED_BUCKET, Bytes.of(bucket.owner() + "/" + bucket.name()));
     }
 
     /**
      * Returns whether a metadata entry is read only by listings, as the entries of a user's bucket list are. Such
      * entries are never cached.
      */
-    static boolean isOnlyListed(Bytes row, TableCell cell) {
+    static boolean isOnlyListed(Bytes row, CellAddress cell) {
         return cell.section() == TableSection.OWNED_BUCKET || cell.section() == TableSection.SETTING && row.equals(ROW);
     }
 
-    private static TableCell listed(String list, Bucket bucket) {
-        return new TableCell(TableSection.SETTING, Bytes.of(list + bucket.id()));
+    private static CellAddress listed(String list, Bucket bucket) {
+        return new CellAddress(TableSection.SETTING, Bytes.of(list + bucket.id()));
     }
 }

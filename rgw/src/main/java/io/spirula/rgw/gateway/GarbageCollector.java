@@ -2,11 +2,11 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.FutureFailures;
@@ -121,9 +121,9 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
      * The gateway that ended the upload normally does that, but may have failed.
      */
     private static CompletableFuture<Void> discardLateParts(Table table) {
-        Map<TableCell, CompletableFuture<Boolean>> lastUpload = new HashMap<>();
+        Map<CellAddress, CompletableFuture<Boolean>> lastUpload = new HashMap<>();
         return each(table, TableSection.PART, entry -> {
-            TableCell upload = MultipartUploads.uploadOfPart(entry.column());
+            CellAddress upload = MultipartUploads.uploadOfPart(entry.column());
             lastUpload.keySet().retainAll(List.of(upload));
             return lastUpload
                     .computeIfAbsent(
@@ -138,10 +138,10 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
      * it was read, because a completed object may then use the part.
      */
     private static CompletableFuture<Void> discardPart(Table table, Table.Entry entry) {
-        TableCell cell = new TableCell(TableSection.PART, entry.column());
+        CellAddress cell = new CellAddress(TableSection.PART, entry.column());
         UploadedPart part = UploadedPart.CODEC.fromBytes(entry.value());
         GarbageEntry garbage = new GarbageEntry(Instant.EPOCH, List.of(part.blob()));
-        return table.commit(new RowChange(entry.row())
+        return table.commit(new RowCompareAndSet(entry.row())
                         .remove(cell, entry.value())
                         .add(BucketIndex.PARTS, -Quota.rounded(part.size()))
                         .put(GarbageEntry.cell(entry.column().utf8()), GarbageEntry.CODEC.toBytes(garbage)))
@@ -152,7 +152,8 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     private CompletableFuture<Result> collectDropped(Table table, Instant due) {
         return each(table, TableSection.PART, entry -> {
                     BlobRef blob = UploadedPart.CODEC.fromBytes(entry.value()).blob();
-                    return remove(table, entry.row(), new TableCell(TableSection.PART, entry.column()), List.of(blob));
+                    return remove(
+                            table, entry.row(), new CellAddress(TableSection.PART, entry.column()), List.of(blob));
                 })
                 .thenCompose(x -> collect(table, due, true))
                 .exceptionally(BucketRegistry.ifRemoved(new Result(0, 0)));
@@ -184,14 +185,14 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
      * entry is kept until it is due.
      */
     private CompletableFuture<Void> collect(Table table, Table.Entry entry, GarbageEntry garbage, boolean isSealed) {
-        TableCell cell = new TableCell(TableSection.GARBAGE, entry.column());
-        if (isSealed || !GarbageEntry.UploadIntent.isListedBy(cell, garbage)) {
+        CellAddress cell = new CellAddress(TableSection.GARBAGE, entry.column());
+        if (isSealed || !GarbageEntry.PreUploadGcEntry.isListedBy(cell, garbage)) {
             return remove(table, entry.row(), cell, garbage.blobs());
         }
         boolean isUpload = garbage.due().isAfter(clock.now());
         Instant due = isUpload ? garbage.due().plusSeconds(1) : Instant.EPOCH;
         Bytes doomed = GarbageEntry.CODEC.toBytes(new GarbageEntry(due, garbage.blobs()));
-        return table.commit(new RowChange(entry.row()).replace(cell, entry.value(), doomed))
+        return table.commit(new RowCompareAndSet(entry.row()).replace(cell, entry.value(), doomed))
                 .thenCompose(held -> {
                     if (!held) {
                         return CompletableFuture.completedFuture(null);
@@ -201,9 +202,9 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     }
 
     /** Removes blobs of object data, and then the garbage collection entry that lists them. */
-    private CompletableFuture<Void> remove(Table table, Bytes row, TableCell cell, List<BlobRef> blobs) {
+    private CompletableFuture<Void> remove(Table table, Bytes row, CellAddress cell, List<BlobRef> blobs) {
         return remove(blobs)
-                .thenCompose(x -> table.commit(new RowChange(row).remove(cell)))
+                .thenCompose(x -> table.commit(new RowCompareAndSet(row).remove(cell)))
                 .thenAccept(x -> {});
     }
 

@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,20 +24,20 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
         this(due, blobs, -1);
     }
 
-    public static TableCell cell(String name) {
-        return new TableCell(TableSection.GARBAGE, Bytes.of(name));
+    public static CellAddress cell(String name) {
+        return new CellAddress(TableSection.GARBAGE, Bytes.of(name));
     }
 
     /**
      * The garbage collection entry that is stored before an upload writes its data, so that a failed upload leaks
      * nothing. The bucket index update that creates the object removes the entry.
      */
-    record UploadIntent(TableCell cell, Bytes listed) {
+    record PreUploadGcEntry(CellAddress cell, Bytes listed) {
         /** The time after which the blob of an unfinished upload is garbage collected, which fails the upload. */
         private static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
 
-        static UploadIntent of(BlobRef blob, Instant now) {
-            return new UploadIntent(
+        static PreUploadGcEntry of(BlobRef blob, Instant now) {
+            return new PreUploadGcEntry(
                     GarbageEntry.cell(blob.id()),
                     CODEC.toBytes(new GarbageEntry(now.plus(LONGEST_UPLOAD), List.of(blob))));
         }
@@ -46,7 +46,7 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
          * Returns whether a garbage collection entry belongs to an upload or to a transfer from another zone, not to
          * deleted data.
          */
-        static boolean isListedBy(TableCell cell, GarbageEntry garbage) {
+        static boolean isListedBy(CellAddress cell, GarbageEntry garbage) {
             return garbage.received() >= 0
                     || garbage.blobs().size() == 1
                             && cell.equals(
@@ -57,15 +57,15 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
          * Returns the bucket index update that stores this garbage collection entry. The update must be durable before
          * the upload writes any data.
          */
-        RowChange announce(Bytes key) {
-            return new RowChange(key).put(cell, listed);
+        RowCompareAndSet announce(Bytes key) {
+            return new RowCompareAndSet(key).put(cell, listed);
         }
 
         /**
          * Adds the removal of this garbage collection entry to the bucket index update that creates the object. That
          * update then fails if the uploaded data has already been collected.
          */
-        void adopt(RowChange change) {
+        void adopt(RowCompareAndSet change) {
             change.remove(cell, listed);
         }
 
@@ -73,10 +73,10 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
          * Returns the bucket index update that gives up the upload: it makes this garbage collection entry due, so that
          * no object can use the data any more. The update fails if an object already uses the data.
          */
-        RowChange withdraw(Bytes key) {
+        RowCompareAndSet withdraw(Bytes key) {
             GarbageEntry due =
                     new GarbageEntry(Instant.EPOCH, CODEC.fromBytes(listed).blobs());
-            return new RowChange(key).replace(cell, listed, CODEC.toBytes(due));
+            return new RowCompareAndSet(key).replace(cell, listed, CODEC.toBytes(due));
         }
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decrypts a byte range of a multipart object. Each part is encrypted separately. */
 final class MultipartDecryptingSource implements ByteSource {
-    private final ObjectDataStore store;
+    private final ObjectDataContext store;
     private final Iterator<UploadedPart> parts;
     private final DataKey dataKey;
     private long skip;
@@ -24,7 +24,7 @@ final class MultipartDecryptingSource implements ByteSource {
      * @param from the first byte of the range, counted over all parts
      */
     MultipartDecryptingSource(
-            ObjectDataStore store, List<UploadedPart> parts, DataKey dataKey, long from, long length) {
+            ObjectDataContext store, List<UploadedPart> parts, DataKey dataKey, long from, long length) {
         this.store = store;
         this.parts = parts.iterator();
         this.dataKey = dataKey;

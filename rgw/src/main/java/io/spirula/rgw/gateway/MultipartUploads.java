@@ -7,10 +7,10 @@ import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
@@ -79,7 +79,7 @@ public final class MultipartUploads {
                 draft.acl(),
                 draft.headers(),
                 draft.attributes().apply(""));
-        RowChange change = new RowChange(key)
+        RowCompareAndSet change = new RowCompareAndSet(key)
                 .put(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload))
                 .add(BucketIndex.PLACEHOLDERS, 1);
         return objects.counted(1, 0, counted -> {
@@ -133,10 +133,10 @@ public final class MultipartUploads {
     /** Adds a part to an upload, in place of an earlier one with its number. */
     private CompletableFuture<UploadedPart> insert(
             Bytes key, MultipartUpload upload, UploadedPart part, BlobWriter.WriteResult data) {
-        TableCell cell = partCell(upload.id(), part.number());
+        CellAddress cell = partCell(upload.id(), part.number());
         return BucketIndex.repeat(attempt -> table.read(key, List.of(cell)).thenCompose(cells -> {
             Bytes replaced = cells.get(cell);
-            RowChange change = new RowChange(key)
+            RowCompareAndSet change = new RowCompareAndSet(key)
                     .expect(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload))
                     .replace(cell, replaced, UploadedPart.CODEC.toBytes(part));
             data.adopt(change);
@@ -154,7 +154,7 @@ public final class MultipartUploads {
      * Commits a change of a multipart upload once. After a conflict, asks for a retry, or fails with NoSuchUpload if
      * the upload was completed or aborted.
      */
-    private <T> CompletableFuture<AttemptOutcome<T>> commit(RowChange change, MultipartUpload upload, T result) {
+    private <T> CompletableFuture<AttemptOutcome<T>> commit(RowCompareAndSet change, MultipartUpload upload, T result) {
         return table.commit(change)
                 .thenCompose(held -> unlessEnded(change.row(), upload, AttemptOutcome.doneIf(held, result)));
     }
@@ -237,7 +237,7 @@ public final class MultipartUploads {
     /** Aborts a multipart upload and queues its parts for garbage collection. */
     public CompletableFuture<Void> abort(Bytes key, MultipartUpload upload) {
         return AsyncLoop.retry(attempt -> parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
-                    RowChange change = new RowChange(key);
+                    RowCompareAndSet change = new RowCompareAndSet(key);
                     end(upload, change);
                     removeAll(page.parts(), Set.of(), upload, change);
                     return commit(change, upload, upload);
@@ -254,22 +254,23 @@ public final class MultipartUploads {
             if (page.parts().isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            RowChange change = new RowChange(key);
+            RowCompareAndSet change = new RowCompareAndSet(key);
             removeAll(page.parts(), Set.of(), upload, change);
             return table.commit(change).thenAccept(x -> {});
         });
     }
 
     /** Adds the removal of a multipart upload to a change, with the precondition that the upload still exists. */
-    private static void end(MultipartUpload upload, RowChange change) {
+    private static void end(MultipartUpload upload, RowCompareAndSet change) {
         change.remove(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload)).add(BucketIndex.PLACEHOLDERS, -1);
     }
 
     /** Removes the parts of an upload. The blobs of parts that are not in {@code used} become garbage. */
-    private void removeAll(List<UploadedPart> parts, Set<Integer> used, MultipartUpload upload, RowChange change) {
+    private void removeAll(
+            List<UploadedPart> parts, Set<Integer> used, MultipartUpload upload, RowCompareAndSet change) {
         List<BlobRef> unused = new ArrayList<>();
         for (UploadedPart part : parts) {
-            TableCell cell = partCell(upload.id(), part.number());
+            CellAddress cell = partCell(upload.id(), part.number());
             change.expect(cell, UploadedPart.CODEC.toBytes(part)).remove(cell);
             change.add(BucketIndex.PARTS, -Quota.rounded(part.size()));
             if (!used.contains(part.number())) {
@@ -285,7 +286,7 @@ public final class MultipartUploads {
      * @param parts the parts that it consists of, in order
      * @param attributes its attributes in addition to those that the upload was started with
      */
-    public record CompletedObject(List<UploadedPart> parts, String etag, Map<String, String> attributes) {}
+    public record ObjectToAssemble(List<UploadedPart> parts, String etag, Map<String, String> attributes) {}
 
     /**
      * Completes a multipart upload. After a conflict with another write of the key, reads the parts again, because one
@@ -297,7 +298,7 @@ public final class MultipartUploads {
     public CompletableFuture<ObjectVersion> complete(
             Bytes key,
             MultipartUpload upload,
-            Function<Map<Integer, UploadedPart>, CompletedObject> assemble,
+            Function<Map<Integer, UploadedPart>, ObjectToAssemble> assemble,
             Consumer<@Nullable ObjectVersion> condition) {
         CompletableFuture<ObjectVersion> completed = BucketIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
                 .thenApply(page -> draft(upload, page.parts(), assemble))
@@ -313,10 +314,10 @@ public final class MultipartUploads {
     private BucketIndex.VersionFactory draft(
             MultipartUpload upload,
             List<UploadedPart> stored,
-            Function<Map<Integer, UploadedPart>, CompletedObject> assemble) {
+            Function<Map<Integer, UploadedPart>, ObjectToAssemble> assemble) {
         Map<Integer, UploadedPart> byNumber = new HashMap<>();
         stored.forEach(part -> byNumber.put(part.number(), part));
-        CompletedObject assembly = assemble.apply(byNumber);
+        ObjectToAssemble assembly = assemble.apply(byNumber);
         List<UploadedPart> chosen = assembly.parts();
         Set<Integer> used = new HashSet<>();
         chosen.forEach(part -> used.add(part.number()));
@@ -337,19 +338,19 @@ public final class MultipartUploads {
         };
     }
 
-    private static TableCell cell(String id) {
-        return new TableCell(TableSection.UPLOAD, Bytes.of(id));
+    private static CellAddress cell(String id) {
+        return new CellAddress(TableSection.UPLOAD, Bytes.of(id));
     }
 
     /**
      * Returns the bucket index address of the multipart upload that a part belongs to, given the part's column in the
      * index.
      */
-    static TableCell uploadOfPart(Bytes column) {
-        return new TableCell(TableSection.UPLOAD, column.slice(0, column.size() - "00000".length()));
+    static CellAddress uploadOfPart(Bytes column) {
+        return new CellAddress(TableSection.UPLOAD, column.slice(0, column.size() - "00000".length()));
     }
 
-    private static TableCell partCell(String upload, int number) {
-        return new TableCell(TableSection.PART, Bytes.of(upload + String.format(Locale.ROOT, "%05d", number)));
+    private static CellAddress partCell(String upload, int number) {
+        return new CellAddress(TableSection.PART, Bytes.of(upload + String.format(Locale.ROOT, "%05d", number)));
     }
 }

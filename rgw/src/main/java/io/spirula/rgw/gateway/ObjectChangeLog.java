@@ -1,9 +1,9 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +22,7 @@ public record ObjectChangeLog(Table table) {
     public record Page(List<Entry> entries, boolean more) {}
 
     /** Adds a record to the change of an object. */
-    public static void add(RowChange change, String name, Bytes value) {
+    public static void add(RowCompareAndSet change, String name, Bytes value) {
         change.put(cell(name), value);
     }
 
@@ -39,23 +39,23 @@ public record ObjectChangeLog(Table table) {
 
     /** Stores a log record under an object key without changing the object. */
     public CompletableFuture<Void> put(Bytes key, String name, Bytes value) {
-        return table.commit(new RowChange(key).put(cell(name), value)).thenAccept(x -> {});
+        return table.commit(new RowCompareAndSet(key).put(cell(name), value)).thenAccept(x -> {});
     }
 
     /**
      * Atomically replaces several records of one object key with a single record. Returns false if one of them is gone.
      */
     public CompletableFuture<Boolean> replace(Bytes key, List<Entry> old, String name, Bytes value) {
-        RowChange change = new RowChange(key);
+        RowCompareAndSet change = new RowCompareAndSet(key);
         old.forEach(e -> change.remove(cell(e.name()), e.value()));
         return table.commit(change.put(cell(name), value));
     }
 
     public CompletableFuture<Void> remove(Bytes key, String name) {
-        return table.commit(new RowChange(key).remove(cell(name))).thenAccept(x -> {});
+        return table.commit(new RowCompareAndSet(key).remove(cell(name))).thenAccept(x -> {});
     }
 
-    private static TableCell cell(String name) {
-        return new TableCell(TableSection.LOG, Bytes.of(name));
+    private static CellAddress cell(String name) {
+        return new CellAddress(TableSection.LOG, Bytes.of(name));
     }
 }

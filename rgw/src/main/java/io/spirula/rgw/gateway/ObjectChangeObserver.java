@@ -1,7 +1,7 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 
 /** Observes changes of objects, and can add {@link ObjectChangeLog} records to the same commit. */
 public interface ObjectChangeObserver {
@@ -9,7 +9,7 @@ public interface ObjectChangeObserver {
     ObjectChangeObserver NONE = (bucket, cause, kind, key, version, change) -> () -> {};
 
     /** The kinds of changes of a version. */
-    enum Kind {
+    enum ObjectChangeKind {
         CREATED,
         UPDATED,
         REMOVED,
@@ -23,5 +23,11 @@ public interface ObjectChangeObserver {
      * @param change the change, to which records of a {@link ObjectChangeLog} may be added
      * @return a task that runs when the change is durable
      */
-    Runnable observe(Bucket bucket, EventCause cause, Kind kind, Bytes key, ObjectVersion version, RowChange change);
+    Runnable observe(
+            Bucket bucket,
+            NotificationEventCause cause,
+            ObjectChangeKind kind,
+            Bytes key,
+            ObjectVersion version,
+            RowCompareAndSet change);
 }

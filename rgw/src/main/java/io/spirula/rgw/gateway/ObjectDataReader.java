@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the data of versions, and decrypts it if they are encrypted. */
-record ObjectDataReader(ObjectDataStore store, BucketIndex index) {
+record ObjectDataReader(ObjectDataContext store, BucketIndex index) {
     CompletableFuture<ByteSource> read(
             Bytes key, ObjectVersion version, @Nullable DataKey dataKey, long from, long length) {
         return switch (version.content().place()) {

@@ -108,7 +108,7 @@ public final class QuotaEnforcer {
     }
 
     /** Stores an object or a part, while its size is reserved against the quotas. */
-    interface ReservedWrite<T> {
+    interface QuotaReservedWriteAction<T> {
         CompletableFuture<T> run(Reservation upload);
     }
 
@@ -121,7 +121,7 @@ public final class QuotaEnforcer {
      * @param size the number of bytes; negative if it is not known
      */
     <T> CompletableFuture<T> upload(
-            Bucket bucket, @Nullable User sender, int objects, long size, ReservedWrite<T> storing) {
+            Bucket bucket, @Nullable User sender, int objects, long size, QuotaReservedWriteAction<T> storing) {
         CompletableFuture<@Nullable User> owner = sender != null && sender.id().equals(bucket.owner())
                 ? CompletableFuture.completedFuture(sender)
                 : users.find(bucket.owner());

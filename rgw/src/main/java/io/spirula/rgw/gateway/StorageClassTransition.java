@@ -22,12 +22,12 @@ import java.util.stream.LongStream;
  * that a failed transition leaks nothing.
  */
 final class StorageClassTransition {
-    private final ObjectDataStore store;
+    private final ObjectDataContext store;
     private final BucketIndex index;
     private final Map<BlobRef, BlobRef> copies = new HashMap<>();
-    private final List<GarbageEntry.UploadIntent> intents = new ArrayList<>();
+    private final List<GarbageEntry.PreUploadGcEntry> intents = new ArrayList<>();
 
-    StorageClassTransition(ObjectDataStore store, BucketIndex index) {
+    StorageClassTransition(ObjectDataContext store, BucketIndex index) {
         this.store = store;
         this.index = index;
     }
@@ -76,8 +76,8 @@ final class StorageClassTransition {
 
     private CompletableFuture<Void> copy(Bytes key, BlobRef from, String place) {
         BlobRef to = new BlobRef(place, index.names().unique(), from.length(), from.pieceBytes());
-        GarbageEntry.UploadIntent intent =
-                GarbageEntry.UploadIntent.of(to, index.names().now());
+        GarbageEntry.PreUploadGcEntry intent =
+                GarbageEntry.PreUploadGcEntry.of(to, index.names().now());
         copies.put(from, to);
         intents.add(intent);
         BlobStore source = store.blobs(from.place());

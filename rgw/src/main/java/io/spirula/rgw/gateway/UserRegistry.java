@@ -2,10 +2,10 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -59,7 +59,7 @@ public record UserRegistry(Table table) {
         List<User> members = new ArrayList<>();
         return new ScanPosition(TableSection.USER_ALIAS, ROW, prefix)
                 .eachPageWhile(table, PAGE, e -> e.column().startsWith(prefix), page -> {
-                    List<TableCell> ids =
+                    List<CellAddress> ids =
                             page.stream().map(e -> cell(e.value().utf8())).toList();
                     return ids.isEmpty()
                             ? CompletableFuture.allOf()
@@ -90,7 +90,7 @@ public record UserRegistry(Table table) {
     }
 
     private CompletableFuture<@Nullable User> findByAlias(String name) {
-        TableCell cell = alias(name);
+        CellAddress cell = alias(name);
         return table.read(ROW, List.of(cell)).thenCompose(cells -> {
             Bytes id = cells.get(cell);
             return id == null ? CompletableFuture.completedFuture(null) : find(id.utf8());
@@ -109,10 +109,10 @@ public record UserRegistry(Table table) {
         if (any == null) {
             return CompletableFuture.completedFuture(true);
         }
-        RowChange change = new RowChange(ROW);
+        RowCompareAndSet change = new RowCompareAndSet(ROW);
         change.expect(cell(any.id()), before == null ? null : User.CODEC.toBytes(before));
-        Set<TableCell> old = new HashSet<>(aliases(before));
-        for (TableCell alias : aliases(after)) {
+        Set<CellAddress> old = new HashSet<>(aliases(before));
+        for (CellAddress alias : aliases(after)) {
             if (!old.remove(alias)) {
                 change.replace(alias, null, Bytes.of(any.id()));
             }
@@ -127,16 +127,16 @@ public record UserRegistry(Table table) {
         return table.scan(TableSection.USER, ROW, from, max).thenApply(page -> page.values(User.CODEC));
     }
 
-    private static TableCell cell(String id) {
-        return new TableCell(TableSection.USER, Bytes.of(id));
+    private static CellAddress cell(String id) {
+        return new CellAddress(TableSection.USER, Bytes.of(id));
     }
 
-    private static TableCell alias(String name) {
-        return new TableCell(TableSection.USER_ALIAS, Bytes.of(name));
+    private static CellAddress alias(String name) {
+        return new CellAddress(TableSection.USER_ALIAS, Bytes.of(name));
     }
 
-    private static List<TableCell> aliases(@Nullable User user) {
-        List<TableCell> cells = new ArrayList<>();
+    private static List<CellAddress> aliases(@Nullable User user) {
+        List<CellAddress> cells = new ArrayList<>();
         if (user != null) {
             user.keys().forEach(k -> cells.add(alias("key/" + k.accessKey())));
             if (!user.email().isEmpty()) {

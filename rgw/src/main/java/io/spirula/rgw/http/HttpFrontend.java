@@ -14,7 +14,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.spirula.common.msgr.netty.BindFailure;
+import io.spirula.common.msgr.netty.BindFailureExplainer;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
@@ -111,7 +111,7 @@ public final class HttpFrontend implements AutoCloseable {
         if (cause != null) {
             throw new IOException(
                     "cannot listen on " + address.getHostString() + ":" + address.getPort() + ": "
-                            + BindFailure.reason(address, cause),
+                            + BindFailureExplainer.reason(address, cause),
                     cause);
         }
         return new HttpFrontend(binding.channel(), connections);

@@ -90,7 +90,7 @@ public final class WebhookClient {
             try {
                 InetSocketAddress address = new InetSocketAddress(resolve(server.host()), port);
                 SSLEngine tls = secure ? engine(server.host(), port, verify) : null;
-                Exchange exchange = new Exchange(request(uri, server, document), status);
+                WebhookRequestHandler exchange = new WebhookRequestHandler(request(uri, server, document), status);
                 reactor.execute(() -> connect(address, tls, exchange));
             } catch (IOException | GeneralSecurityException | RuntimeException e) {
                 status.completeExceptionally(e);
@@ -138,7 +138,7 @@ public final class WebhookClient {
         return request;
     }
 
-    private void connect(InetSocketAddress address, @Nullable SSLEngine tls, Exchange exchange) {
+    private void connect(InetSocketAddress address, @Nullable SSLEngine tls, WebhookRequestHandler exchange) {
         if (exchange.status.isDone()) {
             return; // The lookup took too long.
         }
@@ -162,14 +162,14 @@ public final class WebhookClient {
     }
 
     /** Sends one request, and waits for the status line of its response. */
-    private static final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
+    private static final class WebhookRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
         private static final int MAX_INTERIM_PARTS = 16;
 
         private final FullHttpRequest request;
         private final CompletableFuture<Integer> status;
         private int interimParts;
 
-        Exchange(FullHttpRequest request, CompletableFuture<Integer> status) {
+        WebhookRequestHandler(FullHttpRequest request, CompletableFuture<Integer> status) {
             this.request = request;
             this.status = status;
         }

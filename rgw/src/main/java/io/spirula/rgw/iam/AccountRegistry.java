@@ -1,6 +1,6 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import java.math.BigInteger;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The IAM accounts. An account is stored as a {@link User} without keys, because it owns buckets and objects, has a
  * quota and receives grants as users do. Its {@code maxBuckets} is the limit for all its users together.
  */
-public record AccountRegistry(ObjectGateway gateway) {
+public record AccountRegistry(GatewayStorageLayer gateway) {
     private static final Pattern ID = Pattern.compile("RGW[0-9]{17}");
     private static final String PATH = "path";
     private static final String ROOT = "account-root";

@@ -5,7 +5,7 @@ import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
-import io.spirula.rgw.policy.Requester;
+import io.spirula.rgw.policy.IdentityWithPolicies;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param tags the tags of the role and its session
  */
 public record Caller(
-        Requester requester,
+        IdentityWithPolicies requester,
         KeyPermissions key,
         String tenant,
         @Nullable User user,
@@ -35,7 +35,7 @@ public record Caller(
         SortedMap<String, String> tags) {
     /** The sender of a request without credentials. */
     public static final Caller ANONYMOUS = new Caller(
-            new Requester(new Identity.Anonymous(), List.of(), List.of()),
+            new IdentityWithPolicies(new Identity.Anonymous(), List.of(), List.of()),
             KeyPermissions.ALL,
             "",
             null,

@@ -1,14 +1,14 @@
 package io.spirula.rgw.iam;
 
 import io.spirula.rgw.auth.AuthenticatedRequest;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Identity;
+import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.policy.PolicyCache;
 import io.spirula.rgw.policy.PolicyDocument;
-import io.spirula.rgw.policy.Requester;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Resolves the credentials of a request to a {@link Caller}, and loads its user, group or role policies. */
 public final class CallerResolver {
-    private final ObjectGateway gateway;
+    private final GatewayStorageLayer gateway;
     private final SessionTokens sessions;
     private final PolicyCache cache = new PolicyCache();
 
-    public CallerResolver(ObjectGateway gateway) {
+    public CallerResolver(GatewayStorageLayer gateway) {
         this.gateway = gateway;
         this.sessions = new SessionTokens(gateway);
     }
@@ -74,7 +74,7 @@ public final class CallerResolver {
                     List<PolicyDocument> policies =
                             new ArrayList<>(IdentityPolicies.of(user).documents(cache, tenant));
                     groups.forEach(group -> policies.addAll(group.policies().documents(cache, tenant)));
-                    Requester requester = new Requester(identity, policies, List.of());
+                    IdentityWithPolicies requester = new IdentityWithPolicies(identity, policies, List.of());
                     return new Caller(
                             requester, key, user.tenant(), user, owner, user.id(), temporary, new TreeMap<>());
                 }));
@@ -93,7 +93,7 @@ public final class CallerResolver {
                     .toList();
             SortedMap<String, String> tags = new TreeMap<>(role.tags());
             tags.putAll(assumed.tags());
-            Requester requester = new Requester(identity, policies, limits);
+            IdentityWithPolicies requester = new IdentityWithPolicies(identity, policies, limits);
             String id = role.id() + ":" + assumed.session();
             return owner(role.account(), user)
                     .thenApply(owner -> new Caller(requester, key, role.tenant(), user, owner, id, true, tags));

@@ -2,14 +2,14 @@ package io.spirula.rgw.iam;
 
 import io.spirula.rgw.auth.SecretKeyLookup;
 import io.spirula.rgw.auth.UserSecretKey;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the keys of users, and the temporary ones that session tokens contain. */
-public record CredentialLookup(ObjectGateway gateway) implements SecretKeyLookup {
+public record CredentialLookup(GatewayStorageLayer gateway) implements SecretKeyLookup {
     @Override
     public CompletableFuture<@Nullable UserSecretKey> find(String accessKey, @Nullable String sessionToken) {
         if (sessionToken == null) {

@@ -1,8 +1,8 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.MetadataDocumentStore;
-import io.spirula.rgw.gateway.MetadataDocumentStore.Edit;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.gateway.NamedDocumentStore.Edit;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Stores the IAM entities of one type (groups, roles or OIDC providers) for all accounts. Finds an entity by its ID, or
  * by its account and name.
  */
-public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
-        MetadataDocumentStore settings, String kind, Class<T> type) {
+public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
+        NamedDocumentStore settings, String kind, Class<T> type) {
     /** An IAM group, role or OIDC provider. It is stored under its ID, which never changes. */
-    public interface Entity {
+    public interface IamEntity {
         String id();
 
         /** Returns the unique lookup key: the owning account or tenant, a slash, and the case-insensitive name. */
@@ -34,22 +34,22 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
     private static final String ID = "id/";
     private static final String KEY = "key/";
 
-    public static IamEntityRegistry<IamGroup> groups(ObjectGateway gateway) {
+    public static IamEntityRegistry<IamGroup> groups(GatewayStorageLayer gateway) {
         return new IamEntityRegistry<>(gateway.settings(), "group", IamGroup.class);
     }
 
-    public static IamEntityRegistry<Role> roles(ObjectGateway gateway) {
+    public static IamEntityRegistry<Role> roles(GatewayStorageLayer gateway) {
         return new IamEntityRegistry<>(gateway.settings(), "role", Role.class);
     }
 
-    public static IamEntityRegistry<OidcProvider> providers(ObjectGateway gateway) {
+    public static IamEntityRegistry<OidcProvider> providers(GatewayStorageLayer gateway) {
         return new IamEntityRegistry<>(gateway.settings(), "oidc-provider", OidcProvider.class);
     }
 
     /**
      * Returns the registry for a kind of stored document (group, role or oidc-provider), or null for any other kind.
      */
-    public static @Nullable IamEntityRegistry<?> ofKind(ObjectGateway gateway, String kind) {
+    public static @Nullable IamEntityRegistry<?> ofKind(GatewayStorageLayer gateway, String kind) {
         return Stream.of(groups(gateway), roles(gateway), providers(gateway))
                 .filter(records -> records.kind.equals(kind))
                 .findFirst()
@@ -58,8 +58,7 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
 
     /** Returns a view of this registry whose store accesses are throttled by a user's {@code pace}. */
     public IamEntityRegistry<T> paced(UserThrottle pace) {
-        return new IamEntityRegistry<>(
-                new MetadataDocumentStore(new ThrottledTable(settings.table(), pace)), kind, type);
+        return new IamEntityRegistry<>(new NamedDocumentStore(new ThrottledTable(settings.table(), pace)), kind, type);
     }
 
     /** Returns an entity, or null if it does not exist. */

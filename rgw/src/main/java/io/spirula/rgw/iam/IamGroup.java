@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param createdMs the time of creation in milliseconds since 1970
  */
 public record IamGroup(String id, String account, String path, String name, long createdMs, IdentityPolicies policies)
-        implements IamEntityRegistry.Entity {
+        implements IamEntityRegistry.IamEntity {
     private static final String MEMBERSHIP = "group/";
 
     /** The maximum number of IAM groups per user. Each request of a user loads the policies of all its groups. */

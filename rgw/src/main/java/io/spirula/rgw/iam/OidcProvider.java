@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public record OidcProvider(
         String id, String owner, String url, long createdMs, List<String> clientIds, List<String> thumbprints)
-        implements IamEntityRegistry.Entity {
+        implements IamEntityRegistry.IamEntity {
     private static final int MAX_CHARS = 255;
     private static final int MAX_CLIENTS = 100;
     private static final int MAX_THUMBPRINTS = 5;

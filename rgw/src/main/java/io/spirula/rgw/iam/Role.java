@@ -26,7 +26,7 @@ public record Role(
         int maxSessionSeconds,
         IdentityPolicies policies,
         SortedMap<String, String> tags)
-        implements IamEntityRegistry.Entity {
+        implements IamEntityRegistry.IamEntity {
     /** Returns the unique lookup key of a role, which consists of its account or tenant and its name. */
     public static String key(String owner, String name) {
         return owner + "/" + name.toLowerCase(Locale.ROOT);

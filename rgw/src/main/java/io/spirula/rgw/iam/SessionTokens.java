@@ -3,7 +3,7 @@ package io.spirula.rgw.iam;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.StoreException;
 import java.util.Base64;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * Encrypts STS sessions into session tokens and decrypts them. All gateways of a store share the master key, so each
  * accepts the tokens of the others. A token is a 16-byte salt for key derivation, followed by the encrypted session.
  */
-public record SessionTokens(ObjectGateway gateway) {
+public record SessionTokens(GatewayStorageLayer gateway) {
     private static final String PURPOSE = "session-token/";
     private static final int SALT_BYTES = 16;
     private static final int TAG_BYTES = 16;

@@ -5,9 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.EventCause;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultipartUploads;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration.Action;
@@ -46,11 +46,12 @@ final class BucketLifecyclePass {
     /** The number of objects that are changed at the same time. */
     private static final int CONCURRENT = 16;
 
-    private static final EventCause CAUSE = new EventCause("", "", "", "LifecycleTransition", "LifecycleExpiration");
+    private static final NotificationEventCause CAUSE =
+            new NotificationEventCause("", "", "", "LifecycleTransition", "LifecycleExpiration");
 
-    private final ObjectGateway gateway;
+    private final GatewayStorageLayer gateway;
     private final Duration day;
-    private final LifecycleWorker.Lease lease;
+    private final LifecycleWorker.BucketPassLease lease;
     private Bucket bucket;
     private Instant arrivedUntil = Instant.MIN;
 
@@ -63,7 +64,8 @@ final class BucketLifecyclePass {
     private Instant newerSince = Instant.EPOCH;
     private int versions;
 
-    BucketLifecyclePass(ObjectGateway gateway, Bucket bucket, Duration day, LifecycleWorker.Lease lease) {
+    BucketLifecyclePass(
+            GatewayStorageLayer gateway, Bucket bucket, Duration day, LifecycleWorker.BucketPassLease lease) {
         this.gateway = gateway;
         this.bucket = bucket;
         this.day = day;
@@ -230,7 +232,8 @@ final class BucketLifecyclePass {
                 range -> uploads.list(range).thenCompose(page -> {
                     List<List<Supplier<CompletableFuture<?>>>> changes = new ArrayList<>();
                     for (MultipartUploads.UploadPage.Entry entry : page.uploads()) {
-                        LifecycleConfiguration.Expiry expiry = rules.expiry(entry.key(), entry.upload(), day);
+                        LifecycleConfiguration.ScheduledExpiration expiry =
+                                rules.expiry(entry.key(), entry.upload(), day);
                         if (expiry != null && !expiry.date().isAfter(now)) {
                             changes.add(List.of(() -> uploads.abort(entry.key(), entry.upload())));
                         }

@@ -29,7 +29,7 @@ public final class LifecycleConfiguration {
     private final TransitionMinimumSize minimum;
 
     /** The time at which a rule will remove an object or an upload. */
-    public record Expiry(Instant date, String rule) {}
+    public record ScheduledExpiration(Instant date, String rule) {}
 
     /** The action of a rule on a version. */
     sealed interface Action {
@@ -81,9 +81,9 @@ public final class LifecycleConfiguration {
     }
 
     /** Returns when the current version of an object will expire, or null if no lifecycle rule applies. */
-    public @Nullable Expiry expiry(Bytes key, ObjectVersion version) {
+    public @Nullable ScheduledExpiration expiry(Bytes key, ObjectVersion version) {
         Map<String, String> tags = version.tags();
-        Expiry first = null;
+        ScheduledExpiration first = null;
         for (LifecycleRule rule : rules) {
             if (rule.enabled() && rule.expiration() != null && rule.filter().matches(key, version, tags)) {
                 first = earlier(first, rule, rule.expiration().after(version.modified(), LifecycleDueDate.DAY));
@@ -93,13 +93,13 @@ public final class LifecycleConfiguration {
     }
 
     /** Returns when an incomplete multipart upload will be aborted, or null if no lifecycle rule applies. */
-    public @Nullable Expiry expiry(Bytes key, MultipartUpload upload) {
+    public @Nullable ScheduledExpiration expiry(Bytes key, MultipartUpload upload) {
         return expiry(key, upload, LifecycleDueDate.DAY);
     }
 
     @Nullable
-    Expiry expiry(Bytes key, MultipartUpload upload, Duration day) {
-        Expiry first = null;
+    ScheduledExpiration expiry(Bytes key, MultipartUpload upload, Duration day) {
+        ScheduledExpiration first = null;
         for (LifecycleRule rule : rules) {
             if (rule.enabled()
                     && rule.uploadExpiration() != null
@@ -110,8 +110,8 @@ public final class LifecycleConfiguration {
         return first;
     }
 
-    private static Expiry earlier(@Nullable Expiry first, LifecycleRule rule, Instant date) {
-        return first == null || date.isBefore(first.date) ? new Expiry(date, rule.id()) : first;
+    private static ScheduledExpiration earlier(@Nullable ScheduledExpiration first, LifecycleRule rule, Instant date) {
+        return first == null || date.isBefore(first.date) ? new ScheduledExpiration(date, rule.id()) : first;
     }
 
     /** Returns whether an enabled rule aborts incomplete multipart uploads. */

@@ -2,8 +2,8 @@ package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.MetadataDocumentStore;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.lifecycle.LifecycleProgress.Status;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param day the length of a day, which tests shorten (rgw_lc_debug_interval)
  */
-public record LifecycleWorker(ObjectGateway gateway, Duration day) {
+public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
     private static final String KIND = "lifecycle";
     private static final String PROGRESS = "progress";
 
@@ -60,19 +60,19 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
         if (bucket.document(LifecycleConfiguration.DOCUMENT) == null) {
             return CompletableFuture.completedFuture(null);
         }
-        MetadataDocumentStore settings = gateway.settings(bucket);
+        NamedDocumentStore settings = gateway.settings(bucket);
         return settings.find(KIND, PROGRESS).thenCompose(stored -> {
             LifecycleProgress begun = begin(LifecycleProgress.of(stored), now);
             if (begun == null) {
                 return CompletableFuture.completedFuture(null);
             }
-            Lease lease = new Lease(settings, begun);
+            BucketPassLease lease = new BucketPassLease(settings, begun);
             return settings.replace(KIND, PROGRESS, stored, begun.toDocument())
                     .thenCompose(won -> won ? process(bucket, lease) : CompletableFuture.completedFuture(null));
         });
     }
 
-    private CompletableFuture<Void> process(Bucket bucket, Lease lease) {
+    private CompletableFuture<Void> process(Bucket bucket, BucketPassLease lease) {
         CompletableFuture<Void> pass = new BucketLifecyclePass(gateway, bucket, day, lease).run();
         return pass.handle((x, error) -> error == null ? Status.COMPLETE : Status.FAILED)
                 .thenCompose(lease::end)
@@ -99,11 +99,11 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
     }
 
     /** This gateway's lease on a bucket's lifecycle pass. It ends when another gateway changes the stored progress. */
-    final class Lease {
-        private final MetadataDocumentStore settings;
+    final class BucketPassLease {
+        private final NamedDocumentStore settings;
         private LifecycleProgress progress;
 
-        private Lease(MetadataDocumentStore settings, LifecycleProgress progress) {
+        private BucketPassLease(NamedDocumentStore settings, LifecycleProgress progress) {
             this.settings = settings;
             this.progress = progress;
         }

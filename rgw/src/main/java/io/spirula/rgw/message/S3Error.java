@@ -3,7 +3,7 @@ package io.spirula.rgw.message;
 import org.jspecify.annotations.Nullable;
 
 /** The errors of S3 with their HTTP status, code and default message. */
-public enum S3Error implements ErrorKind {
+public enum S3Error implements ApiErrorCode {
     ACCESS_CONTROL_LIST_NOT_SUPPORTED(400, "AccessControlListNotSupported", "The bucket does not allow ACLs."),
     ACCESS_DENIED(403, "AccessDenied", "Access denied."),
     ACCESS_FORBIDDEN(403, "AccessForbidden", "The bucket's CORS configuration does not allow this request."),

@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.EventCause;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
@@ -21,7 +21,7 @@ final class EventDocument {
 
     static Bytes of(
             Bucket bucket,
-            EventCause cause,
+            NotificationEventCause cause,
             String event,
             String rule,
             Bytes key,
@@ -30,7 +30,7 @@ final class EventDocument {
             String id) {
         Formatter out = JsonFormatter.compact().openObject("");
         out.openArray("Records").openObject("");
-        out.put("eventVersion", "2.2").put("eventSource", "ceph:s3").put("awsRegion", ObjectGateway.REGION);
+        out.put("eventVersion", "2.2").put("eventSource", "ceph:s3").put("awsRegion", GatewayStorageLayer.REGION);
         out.put("eventTime", XmlWriter.time(now)).put("eventName", event);
         out.openObject("userIdentity").put("principalId", cause.user()).close();
         out.openObject("requestParameters")

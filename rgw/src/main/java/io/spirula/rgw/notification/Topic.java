@@ -1,6 +1,6 @@
 package io.spirula.rgw.notification;
 
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
@@ -64,6 +64,6 @@ public record Topic(String region, String tenant, String name, String owner, Map
                 attributes.put(parameter.name().substring(1), parameter.value());
             }
         }
-        return new Topic(ObjectGateway.REGION, arn.account(), arn.resource(), owner, attributes);
+        return new Topic(GatewayStorageLayer.REGION, arn.account(), arn.resource(), owner, attributes);
     }
 }

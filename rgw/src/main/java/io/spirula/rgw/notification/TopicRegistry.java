@@ -1,7 +1,7 @@
 package io.spirula.rgw.notification;
 
-import io.spirula.rgw.gateway.MetadataDocumentStore;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The topics of all tenants. */
-public record TopicRegistry(ObjectGateway gateway) {
+public record TopicRegistry(GatewayStorageLayer gateway) {
     private static final String KIND = "topic";
 
     /** The maximum number of topics of a user or an IAM account. */
@@ -24,7 +24,7 @@ public record TopicRegistry(ObjectGateway gateway) {
 
     /** Returns the ARN of a topic. */
     public Arn arn(String tenant, String name) {
-        return new Arn("aws", "sns", ObjectGateway.REGION, tenant, name);
+        return new Arn("aws", "sns", GatewayStorageLayer.REGION, tenant, name);
     }
 
     /** Returns a topic, or null if there is none. */
@@ -54,7 +54,7 @@ public record TopicRegistry(ObjectGateway gateway) {
                         return CompletableFuture.completedFuture(true);
                     }
                     var change =
-                            new MetadataDocumentStore.Edit(key(arn), stored, after == null ? null : after.toDocument());
+                            new NamedDocumentStore.Edit(key(arn), stored, after == null ? null : after.toDocument());
                     if (before == null && after != null) {
                         return commit(change, after.owner(), 1);
                     }
@@ -66,12 +66,12 @@ public record TopicRegistry(ObjectGateway gateway) {
     }
 
     /** Stores a change together with the new number of the owner's topics. */
-    private CompletableFuture<Boolean> commit(MetadataDocumentStore.Edit change, String owner, int added) {
+    private CompletableFuture<Boolean> commit(NamedDocumentStore.Edit change, String owner, int added) {
         String name = "count-" + UriEncoding.encode(owner); // Without a slash, it is not the key of any topic.
         return gateway.settings().find(KIND, name).thenCompose(stored -> {
             int count = (stored == null ? 0 : Integer.parseInt(stored)) + added;
             S3Error.LIMIT_EXCEEDED.throwIf(count > MAX_OWNED, "A user can have up to " + MAX_OWNED + " topics.");
-            var counted = new MetadataDocumentStore.Edit(name, stored, count > 0 ? Integer.toString(count) : null);
+            var counted = new NamedDocumentStore.Edit(name, stored, count > 0 ? Integer.toString(count) : null);
             return gateway.settings().replace(KIND, List.of(change, counted));
         });
     }

@@ -11,11 +11,11 @@ import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.BucketAccessSettings;
 import io.spirula.rgw.policy.ConditionContext;
+import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.policy.PolicyCache;
 import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.policy.PublicAccessBlock;
-import io.spirula.rgw.policy.Requester;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +80,7 @@ public final class Authorizer {
         if (!call.caller().key().allows(action)) {
             return false;
         }
-        Requester requester = call.caller().requester();
+        IdentityWithPolicies requester = call.caller().requester();
         PolicyDecision decision = requester.decide(action, resource, ConditionContextBuilder.of(call));
         return decision == PolicyDecision.ALLOW || decision == PolicyDecision.PASS && !requester.needsPolicy();
     }
@@ -145,7 +145,7 @@ public final class Authorizer {
     public void requireForAnyKey(RequestContext call, Action action) {
         S3Error.ACCESS_DENIED.throwUnless(call.caller().key().allows(action));
         BucketAccessSettings bucket = settings(call.bucket());
-        Requester requester = call.caller().requester();
+        IdentityWithPolicies requester = call.caller().requester();
         if (!call.caller().isAdministrator()
                 && !requester.couldAccess(bucket, action)
                 && !requester.couldAccess(bucket, action.ofVersion())) {
@@ -166,7 +166,7 @@ public final class Authorizer {
             return false;
         }
         Bucket bucket = call.bucket();
-        Requester requester = call.caller().requester();
+        IdentityWithPolicies requester = call.caller().requester();
         return call.caller().isAdministrator()
                 || requester.mayAccess(
                         settings(bucket),
@@ -178,7 +178,7 @@ public final class Authorizer {
 
     /** Returns whether the sender may do an action only because of an ACL. The action must be allowed. */
     public boolean needsAcl(RequestContext call, Action action) {
-        Requester requester = call.caller().requester();
+        IdentityWithPolicies requester = call.caller().requester();
         return !call.caller().isAdministrator()
                 && requester.needsAcl(
                         settings(call.bucket()),
@@ -243,7 +243,7 @@ public final class Authorizer {
         if (call.caller().isAdministrator()) {
             return;
         }
-        Requester requester = call.caller().requester();
+        IdentityWithPolicies requester = call.caller().requester();
         BucketAccessSettings bucket = settings(call.bucket());
         Arn object = resource(call);
         S3Error.ACCESS_DENIED.throwUnless(requester.mayAccess(

@@ -1,6 +1,6 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.gateway.EventCause;
+import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.message.QueryParameters;
 import java.util.Map;
 
@@ -20,8 +20,8 @@ public final class NotificationEventResolver {
 
     private NotificationEventResolver() {}
 
-    static EventCause of(RequestContext call) {
-        return new EventCause(
+    static NotificationEventCause of(RequestContext call) {
+        return new NotificationEventCause(
                 call.userId(), call.request().peer(), call.headers().get(REQUEST_ID, ""), event(call), "ObjectRemoved");
     }
 

@@ -7,7 +7,7 @@ import io.spirula.rgw.checksum.VerifyingByteSource;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param version the version that the request concerns, if its action depends on an existing object
  */
 public record RequestContext(
-        ObjectGateway gateway,
+        GatewayStorageLayer gateway,
         Authorizer access,
         AuthenticatedRequest sender,
         Caller caller,
@@ -151,7 +151,7 @@ public record RequestContext(
      */
     public ByteSource limited(ByteSource data) {
         checkSize(sender.length());
-        return gateway.maxPutBytes() == ObjectGateway.MAX_PUT_BYTES
+        return gateway.maxPutBytes() == GatewayStorageLayer.MAX_PUT_BYTES
                 ? data // The store enforces this limit itself.
                 : VerifyingByteSource.ofSize(data, this::checkSize, size -> {});
     }

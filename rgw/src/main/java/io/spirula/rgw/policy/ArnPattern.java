@@ -5,11 +5,11 @@ import java.util.List;
 
 /** An ARN whose parts may contain wildcards and variables. Each part is compared on its own. */
 record ArnPattern(
-        PolicyTemplate partition,
-        PolicyTemplate service,
-        PolicyTemplate region,
-        PolicyTemplate account,
-        PolicyTemplate resource) {
+        PolicyStringTemplate partition,
+        PolicyStringTemplate service,
+        PolicyStringTemplate region,
+        PolicyStringTemplate account,
+        PolicyStringTemplate resource) {
 
     /**
      * Parses a pattern; {@code *} alone matches every ARN. Throws {@link IllegalArgumentException} if it is not one.
@@ -19,8 +19,9 @@ record ArnPattern(
         if (parts.size() != 6 || !parts.getFirst().equals("arn")) {
             throw new IllegalArgumentException("not an ARN");
         }
-        List<PolicyTemplate> texts =
-                parts.stream().map(part -> PolicyTemplate.of(part, variables)).toList();
+        List<PolicyStringTemplate> texts = parts.stream()
+                .map(part -> PolicyStringTemplate.of(part, variables))
+                .toList();
         return new ArnPattern(texts.get(1), texts.get(2), texts.get(3), texts.get(4), texts.get(5));
     }
 
@@ -43,7 +44,7 @@ record ArnPattern(
 
     /** Returns this pattern with another account, which may be a wildcard. */
     ArnPattern ofAccount(String pattern) {
-        return new ArnPattern(partition, service, region, PolicyTemplate.of(pattern, false), resource);
+        return new ArnPattern(partition, service, region, PolicyStringTemplate.of(pattern, false), resource);
     }
 
     boolean matches(Arn arn, ConditionContext environment) {

@@ -56,7 +56,7 @@ enum ConditionOperator {
     }
 
     /** Parses a value of the policy. Throws {@link IllegalArgumentException} if it is not valid. */
-    private interface Parser {
+    private interface ConditionValueParser {
         ValueMatcher parse(String text, boolean variables);
     }
 
@@ -65,9 +65,9 @@ enum ConditionOperator {
 
     private final String text;
     private final boolean negated;
-    private final Parser parser;
+    private final ConditionValueParser parser;
 
-    ConditionOperator(String text, boolean negated, Parser parser) {
+    ConditionOperator(String text, boolean negated, ConditionValueParser parser) {
         this.text = text;
         this.negated = negated;
         this.parser = parser;
@@ -88,16 +88,16 @@ enum ConditionOperator {
         return parser.parse(source, variables);
     }
 
-    private static Parser string(BiPredicate<String, String> same) {
+    private static ConditionValueParser string(BiPredicate<String, String> same) {
         return (source, variables) -> {
-            PolicyTemplate text = PolicyTemplate.of(source, variables);
+            PolicyStringTemplate text = PolicyStringTemplate.of(source, variables);
             return (actual, environment) ->
                     text.expand(environment).stream().anyMatch(value -> same.test(value.text(), actual));
         };
     }
 
     private static ValueMatcher like(String source, boolean variables) {
-        return PolicyTemplate.of(source, variables)::matches;
+        return PolicyStringTemplate.of(source, variables)::matches;
     }
 
     private static ValueMatcher arn(String source, boolean variables) {
@@ -132,11 +132,11 @@ enum ConditionOperator {
         return network;
     }
 
-    private static Parser number(IntPredicate accepted) {
+    private static ConditionValueParser number(IntPredicate accepted) {
         return ordered(BigDecimal::new, accepted);
     }
 
-    private static Parser date(IntPredicate accepted) {
+    private static ConditionValueParser date(IntPredicate accepted) {
         return ordered(ConditionOperator::instant, accepted);
     }
 
@@ -144,7 +144,8 @@ enum ConditionOperator {
      * Returns a parser for an operator that compares ordered values, such as numbers or dates. {@code accepted} tests
      * the result of comparing the request's value with the policy's value.
      */
-    private static <T extends Comparable<T>> Parser ordered(Function<String, T> type, IntPredicate accepted) {
+    private static <T extends Comparable<T>> ConditionValueParser ordered(
+            Function<String, T> type, IntPredicate accepted) {
         return (source, variables) -> {
             T value = type.apply(source);
             return (actual, environment) -> {

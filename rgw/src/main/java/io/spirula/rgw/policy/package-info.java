@@ -4,7 +4,7 @@
  * (rgw_iam_policy.cc, rgw_acl.cc, rgw_common.cc); where AWS documents more, such as operators and policy variables that
  * radosgw does not support, they are those of AWS.
  *
- * <p>{@link io.spirula.rgw.policy.Requester} answers whether a request is allowed, from the settings in
+ * <p>{@link io.spirula.rgw.policy.IdentityWithPolicies} answers whether a request is allowed, from the settings in
  * {@link io.spirula.rgw.policy.BucketAccessSettings}.
  */
 @org.jspecify.annotations.NullMarked

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 public final class RequestMemoryBudget {
     private final Reactor reactor;
     private final long limitBytes;
-    private final Set<UserAccount> waiting = new LinkedHashSet<>();
+    private final Set<UserMemoryAccount> waiting = new LinkedHashSet<>();
     private long totalBytes;
 
     public RequestMemoryBudget(Reactor reactor, long limitBytes) {
@@ -25,8 +25,8 @@ public final class RequestMemoryBudget {
         this.limitBytes = limitBytes;
     }
 
-    public UserAccount newAccount() {
-        return new UserAccount();
+    public UserMemoryAccount newAccount() {
+        return new UserMemoryAccount();
     }
 
     /** Returns the SlowDown error for a request that does not fit into the memory budget. */
@@ -34,29 +34,29 @@ public final class RequestMemoryBudget {
         return S3Error.SLOW_DOWN.exception("Too many of your requests are in progress.");
     }
 
-    private record Waiter(long bytes, CompletableFuture<Lease> granted) {}
+    private record Waiter(long bytes, CompletableFuture<RequestMemoryReservation> granted) {}
 
     /** The memory that one user's requests hold, and that user's requests that wait for memory. */
-    public final class UserAccount {
+    public final class UserMemoryAccount {
         private final SequencedMap<Waiter, Reactor.Timer> queue = new LinkedHashMap<>();
         private long usedBytes;
 
-        private UserAccount() {}
+        private UserMemoryAccount() {}
 
         public boolean fits(long bytes) {
             return usedBytes == 0 ? totalBytes < limitBytes : usedBytes + bytes <= limitBytes - totalBytes;
         }
 
         /** Takes memory now. Fails with SlowDown if it does not fit. */
-        public Lease take(long bytes) {
+        public RequestMemoryReservation take(long bytes) {
             if (!fits(bytes)) {
                 throw refusal();
             }
-            return new Lease(this, bytes);
+            return new RequestMemoryReservation(this, bytes);
         }
 
         /** Waits for memory that does not fit now, or fails with SlowDown. The caller bounds the number of waiters. */
-        public CompletableFuture<Lease> await(long bytes, Duration timeout) {
+        public CompletableFuture<RequestMemoryReservation> await(long bytes, Duration timeout) {
             Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
             waiting.add(this);
             queue.put(waiter, reactor.schedule(timeout, () -> {
@@ -71,7 +71,7 @@ public final class RequestMemoryBudget {
             while (!queue.isEmpty() && fits(queue.firstEntry().getKey().bytes)) {
                 var first = queue.pollFirstEntry();
                 first.getValue().cancel();
-                Lease lease = take(first.getKey().bytes);
+                RequestMemoryReservation lease = take(first.getKey().bytes);
                 reactor.execute(() -> first.getKey().granted.complete(lease));
             }
         }
@@ -79,17 +79,17 @@ public final class RequestMemoryBudget {
 
     private void grantAll() {
         if (!waiting.isEmpty()) {
-            waiting.forEach(UserAccount::grant);
+            waiting.forEach(UserMemoryAccount::grant);
             waiting.removeIf(account -> account.queue.isEmpty());
         }
     }
 
     /** The memory reserved by one request. */
-    public final class Lease {
-        private final UserAccount account;
+    public final class RequestMemoryReservation {
+        private final UserMemoryAccount account;
         private long bytes;
 
-        private Lease(UserAccount account, long bytes) {
+        private RequestMemoryReservation(UserMemoryAccount account, long bytes) {
             this.account = account;
             resize(bytes);
         }

@@ -5,15 +5,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.gateway.ObjectChangeObserver;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.ReplicationHooks;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Instant;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** This zone's replica of one bucket in a multisite setup: its object versions, tombstones and sync log. */
-public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
+public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
     /** The result of {@link #merge} if this zone needs no more of the version's data from the sending zone. */
     public static final long COMPLETE = -1;
 
@@ -39,15 +39,16 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
     private static final int PAGE = 1000;
     private static final int PARALLEL = 32;
 
-    private final ObjectGateway gateway;
+    private final GatewayStorageLayer gateway;
     private final Bucket bucket;
     private final ReplicationTargets targets;
     private final Table table;
 
     /** One page of a bucket index section, and the position of the next page, which is null at the section's end. */
-    public record Page<T>(List<T> entries, @Nullable ScanPosition next) {}
+    public record IndexSectionPage<T>(
+            List<T> entries, @Nullable ScanPosition next) {}
 
-    public BucketReplica(ObjectGateway gateway, Bucket bucket, ReplicationTargets targets) {
+    public BucketReplica(GatewayStorageLayer gateway, Bucket bucket, ReplicationTargets targets) {
         this.gateway = gateway;
         this.bucket = bucket;
         this.targets = targets;
@@ -66,11 +67,11 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
     }
 
     @Override
-    public Runnable record(ObjectChangeObserver.Kind kind, ObjectVersion version, RowChange change) {
+    public Runnable record(ObjectChangeObserver.ObjectChangeKind kind, ObjectVersion version, RowCompareAndSet change) {
         ReplicatedVersionState item = ReplicatedVersionState.of(change.row(), version);
         return record(
-                kind == ObjectChangeObserver.Kind.REMOVED ? item.removed() : item,
-                kind == ObjectChangeObserver.Kind.UPDATED,
+                kind == ObjectChangeObserver.ObjectChangeKind.REMOVED ? item.removed() : item,
+                kind == ObjectChangeObserver.ObjectChangeKind.UPDATED,
                 "",
                 change);
     }
@@ -79,8 +80,8 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
      * Adds the sync log entries for a version to a change, and a tombstone if the version is deleted. Returns a task to
      * run when the change is durable.
      */
-    Runnable record(ReplicatedVersionState item, boolean isEdit, String origin, RowChange change) {
-        TableCell removal = ReplicatedVersionState.removalCell(item.id());
+    Runnable record(ReplicatedVersionState item, boolean isEdit, String origin, RowCompareAndSet change) {
+        CellAddress removal = ReplicatedVersionState.removalCell(item.id());
         if (item.version() == null) {
             change.put(removal, item.toRemoval(gateway.clock().now()));
         } else if (change.expected().getOrDefault(removal, Optional.empty()).isPresent()) {
@@ -133,10 +134,10 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
                                 item == null ? null : new VersionTransfer(item, Bytes.EMPTY, 0, List.of()));
                     }
                     List<CompletableFuture<Bytes>> reads = new ArrayList<>();
-                    Iterator<VersionTransfer.Piece> pieces =
-                            VersionTransfer.Piece.from(VersionTransfer.blobs(item.version(), stored.body()), first);
+                    Iterator<VersionTransfer.BlobPieceId> pieces = VersionTransfer.BlobPieceId.from(
+                            VersionTransfer.blobs(item.version(), stored.body()), first);
                     for (long bytes = 0; pieces.hasNext(); ) {
-                        VersionTransfer.Piece piece = pieces.next();
+                        VersionTransfer.BlobPieceId piece = pieces.next();
                         bytes += piece.length();
                         if (bytes > maxBytes) {
                             // A part list may be long, and only the first and the last transfer need it. Transfers with
@@ -178,7 +179,7 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
      * Reads a page of version states: current versions, noncurrent versions or tombstones, depending on the section of
      * {@code from}.
      */
-    public CompletableFuture<Page<ReplicatedVersionState>> items(ScanPosition from) {
+    public CompletableFuture<IndexSectionPage<ReplicatedVersionState>> items(ScanPosition from) {
         return page(
                 from,
                 entry -> from.section() == TableSection.REMOVED
@@ -188,15 +189,15 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
     }
 
     /** Reads a page of the bucket's sync log, which lists the changes that other zones have not acknowledged yet. */
-    public CompletableFuture<Page<SyncLogEntry>> marks(ScanPosition from) {
+    public CompletableFuture<IndexSectionPage<SyncLogEntry>> marks(ScanPosition from) {
         return page(from, SyncLogEntry::of);
     }
 
-    private <T> CompletableFuture<Page<T>> page(ScanPosition from, Function<Table.Entry, T> decode) {
+    private <T> CompletableFuture<IndexSectionPage<T>> page(ScanPosition from, Function<Table.Entry, T> decode) {
         return from.scan(table, PAGE)
                 .thenApply(page -> page.limitedTo(PAGE_BYTES))
-                .thenApply(
-                        page -> new Page<>(page.entries().stream().map(decode).toList(), from.after(page)));
+                .thenApply(page -> new IndexSectionPage<>(
+                        page.entries().stream().map(decode).toList(), from.after(page)));
     }
 
     /** Returns whether the bucket index has any entry of one kind, such as a current version or a sync log entry. */
@@ -217,14 +218,14 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
     /** Adds a sync log entry that sends a version to a zone that lacks it. */
     public CompletableFuture<Void> mark(ReplicatedVersionState item, String zone) {
         SyncLogEntry mark = SyncLogEntry.of(item, false, zone, gateway);
-        RowChange change = new RowChange(item.key());
+        RowCompareAndSet change = new RowCompareAndSet(item.key());
         mark.addTo(change);
         return table.commit(change).thenRun(() -> targets.marked(bucket, mark));
     }
 
     /** Removes sync log entries, which must all belong to one object key. */
     public CompletableFuture<Boolean> unmark(List<SyncLogEntry> marks) {
-        RowChange change = new RowChange(marks.getFirst().key());
+        RowCompareAndSet change = new RowCompareAndSet(marks.getFirst().key());
         marks.forEach(mark -> change.remove(mark.cell()));
         return table.commit(change);
     }
@@ -241,8 +242,8 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
     }
 
     private CompletableFuture<Boolean> forget(Table.Entry removal) {
-        TableCell cell = new TableCell(TableSection.REMOVED, removal.column());
-        RowChange change = new RowChange(removal.row()).remove(cell, removal.value());
+        CellAddress cell = new CellAddress(TableSection.REMOVED, removal.column());
+        RowCompareAndSet change = new RowCompareAndSet(removal.row()).remove(cell, removal.value());
         return table.scanUpTo(TableSection.PENDING, removal.row(), Bytes.EMPTY, removal.row(), 1)
                 .thenCompose(log -> log.entries().isEmpty() ? table.commit(change) : completedFuture(false));
     }

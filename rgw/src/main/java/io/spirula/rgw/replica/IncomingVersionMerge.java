@@ -8,13 +8,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.GarbageEntry;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
@@ -40,16 +40,16 @@ final class IncomingVersionMerge {
     /** The time after which the pieces of a transfer without progress are removed. */
     private static final Duration LONGEST_PAUSE = Duration.ofDays(3);
 
-    private final ObjectGateway gateway;
+    private final GatewayStorageLayer gateway;
     private final BucketReplica replica;
     private final Table table;
     private final VersionTransfer shipment;
     private final ReplicatedVersionState offered;
     private final String origin;
-    private final TableCell transfer;
+    private final CellAddress transfer;
 
     IncomingVersionMerge(
-            ObjectGateway gateway, BucketReplica replica, Table table, VersionTransfer shipment, String origin) {
+            GatewayStorageLayer gateway, BucketReplica replica, Table table, VersionTransfer shipment, String origin) {
         this.gateway = gateway;
         this.replica = replica;
         this.table = table;
@@ -60,7 +60,7 @@ final class IncomingVersionMerge {
     }
 
     CompletableFuture<Long> run() {
-        List<TableCell> cells = List.of(BucketIndexEntry.body(offered.id()), transfer);
+        List<CellAddress> cells = List.of(BucketIndexEntry.body(offered.id()), transfer);
         return AsyncLoop.retry(number -> number == MAX_ATTEMPTS
                 ? failedFuture(
                         new StoreException("cannot merge a replicated version: too many concurrent writes of its key"))
@@ -90,7 +90,7 @@ final class IncomingVersionMerge {
     private CompletableFuture<AttemptOutcome<Long>> edit(
             StoredVersionState stored, ReplicatedVersionState joined, ObjectVersion version) {
         BucketIndexEntry row = requireNonNull(stored.row());
-        RowChange change = stored.change();
+        RowCompareAndSet change = stored.change();
         if (row.current().order().equals(version.order())) {
             change.put(BucketIndexEntry.CELL, new BucketIndexEntry(version, row.olderNull()).toBytes());
         } else {
@@ -118,7 +118,7 @@ final class IncomingVersionMerge {
                 .toList();
         GarbageEntry fresh = new GarbageEntry(gateway.clock().now().plus(LONGEST_PAUSE), blobs, 0);
         Bytes value = GarbageEntry.CODEC.toBytes(fresh);
-        RowChange change = new RowChange(offered.key()).replace(transfer, listed, value);
+        RowCompareAndSet change = new RowCompareAndSet(offered.key()).replace(transfer, listed, value);
         if (begun != null) { // The collector has ended an earlier transfer, and may not have removed its blobs yet.
             discard(begun.blobs(), change);
         }
@@ -135,10 +135,11 @@ final class IncomingVersionMerge {
         long received =
                 Math.max(begun.received(), shipment.first() + shipment.pieces().size());
         List<CompletableFuture<Void>> writes = new ArrayList<>();
-        Iterator<VersionTransfer.Piece> missing = VersionTransfer.Piece.from(begun.blobs(), begun.received());
+        Iterator<VersionTransfer.BlobPieceId> missing =
+                VersionTransfer.BlobPieceId.from(begun.blobs(), begun.received());
         for (long number = begun.received(); number < received; number++) {
             Bytes data = shipment.pieces().get((int) (number - shipment.first()));
-            VersionTransfer.Piece piece = missing.hasNext() ? missing.next() : null;
+            VersionTransfer.BlobPieceId piece = missing.hasNext() ? missing.next() : null;
             if (piece == null || piece.length() != data.size()) {
                 throw new StoreException("piece " + number + " of the data has a wrong length");
             }
@@ -155,7 +156,7 @@ final class IncomingVersionMerge {
             }
             GarbageEntry progress =
                     new GarbageEntry(gateway.clock().now().plus(LONGEST_PAUSE), begun.blobs(), received);
-            return table.commit(new RowChange(offered.key())
+            return table.commit(new RowCompareAndSet(offered.key())
                             .replace(transfer, listed, GarbageEntry.CODEC.toBytes(progress)))
                     .thenApply(held -> AttemptOutcome.doneIf(held, received));
         });
@@ -163,7 +164,7 @@ final class IncomingVersionMerge {
 
     /** Commits a fully received version, with its blob references replaced by the local blobs. */
     private CompletableFuture<AttemptOutcome<Long>> adopt(
-            StoredVersionState stored, ObjectVersion version, List<BlobRef> blobs, RowChange change) {
+            StoredVersionState stored, ObjectVersion version, List<BlobRef> blobs, RowCompareAndSet change) {
         if (version.content().place() == ObjectVersion.DataLayout.BLOB) {
             ObjectVersion moved =
                     version.moved(version.storageClass(), ObjectVersion.DataLocation.of(blobs.getFirst()));
@@ -178,7 +179,7 @@ final class IncomingVersionMerge {
 
     /** Replaces the local state of the version with {@code next} in the bucket index, and commits the change. */
     private CompletableFuture<AttemptOutcome<Long>> replace(
-            StoredVersionState stored, ReplicatedVersionState next, Bytes body, RowChange change) {
+            StoredVersionState stored, ReplicatedVersionState next, Bytes body, RowCompareAndSet change) {
         return remove(stored, change).thenCompose(rest -> {
             ObjectVersion version = next.version();
             BucketIndexEntry row = version == null ? rest : insert(rest, version, change);
@@ -194,7 +195,7 @@ final class IncomingVersionMerge {
      * Adds the removal of the local version to a change. Returns the key's remaining index entry, or null if no version
      * is left.
      */
-    private CompletableFuture<@Nullable BucketIndexEntry> remove(StoredVersionState stored, RowChange change) {
+    private CompletableFuture<@Nullable BucketIndexEntry> remove(StoredVersionState stored, RowCompareAndSet change) {
         BucketIndexEntry row = stored.row();
         ReplicatedVersionState local = stored.item();
         ObjectVersion old = local == null ? null : local.version();
@@ -213,7 +214,8 @@ final class IncomingVersionMerge {
     }
 
     /** Inserts a version among the key's versions by its sort key, and returns the key's new index entry. */
-    private static BucketIndexEntry insert(@Nullable BucketIndexEntry row, ObjectVersion version, RowChange change) {
+    private static BucketIndexEntry insert(
+            @Nullable BucketIndexEntry row, ObjectVersion version, RowCompareAndSet change) {
         BucketIndexEntry.count(change, version, 1);
         if (row == null) {
             return new BucketIndexEntry(version, "");
@@ -225,14 +227,14 @@ final class IncomingVersionMerge {
                 isNewest ? version : row.current(), older.isNull() ? older.order() : row.olderNull());
     }
 
-    private void discard(List<BlobRef> blobs, RowChange change) {
+    private void discard(List<BlobRef> blobs, RowCompareAndSet change) {
         if (!blobs.isEmpty()) {
             GarbageEntry garbage = new GarbageEntry(gateway.clock().now().plus(gateway.garbageDelay()), blobs);
             change.put(GarbageEntry.cell(gateway.uniqueName()), GarbageEntry.CODEC.toBytes(garbage));
         }
     }
 
-    private CompletableFuture<AttemptOutcome<Long>> commit(RowChange change, Runnable committed) {
+    private CompletableFuture<AttemptOutcome<Long>> commit(RowCompareAndSet change, Runnable committed) {
         return table.commit(change).thenApply(held -> {
             if (held) {
                 committed.run();

@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -114,8 +114,8 @@ public record ReplicatedVersionState(
         return new Decoder(removal).struct(1, (in, v) -> in.time());
     }
 
-    static TableCell removalCell(String id) {
-        return new TableCell(TableSection.REMOVED, Bytes.of(id));
+    static CellAddress removalCell(String id) {
+        return new CellAddress(TableSection.REMOVED, Bytes.of(id));
     }
 
     private void encode(Encoder out) {

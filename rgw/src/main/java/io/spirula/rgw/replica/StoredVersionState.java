@@ -5,9 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,24 +20,24 @@ import org.jspecify.annotations.Nullable;
  * @param cells the values that were read, by their address in the index
  * @param older the address of the version's entry if it is, or becomes, noncurrent
  */
-record StoredVersionState(Bytes key, String id, Map<TableCell, Bytes> cells, TableCell older) {
+record StoredVersionState(Bytes key, String id, Map<CellAddress, Bytes> cells, CellAddress older) {
     /**
      * Reads the bucket index entries of an object version, and in the same atomic read the entries {@code more} of the
      * same object key.
      */
-    static CompletableFuture<StoredVersionState> read(Table table, Bytes key, String id, List<TableCell> more) {
+    static CompletableFuture<StoredVersionState> read(Table table, Bytes key, String id, List<CellAddress> more) {
         return read(table, key, id, more, BucketIndexEntry.older(id));
     }
 
     private static CompletableFuture<StoredVersionState> read(
-            Table table, Bytes key, String id, List<TableCell> more, TableCell older) {
-        List<TableCell> wanted =
+            Table table, Bytes key, String id, List<CellAddress> more, CellAddress older) {
+        List<CellAddress> wanted =
                 new ArrayList<>(List.of(BucketIndexEntry.CELL, ReplicatedVersionState.removalCell(id), older));
         wanted.addAll(more);
         return table.read(key, wanted).thenCompose(cells -> {
             BucketIndexEntry row = BucketIndexEntry.of(cells.get(BucketIndexEntry.CELL));
             // Only the row knows the cell of an older version "null".
-            TableCell right = row != null
+            CellAddress right = row != null
                             && id.equals(ReplicatedVersionState.NULL)
                             && !row.olderNull().isEmpty()
                     ? BucketIndexEntry.older(row.olderNull())
@@ -74,9 +74,9 @@ record StoredVersionState(Bytes key, String id, Map<TableCell, Bytes> cells, Tab
     }
 
     /** Returns an empty change with the precondition that the version's cells still match this snapshot. */
-    RowChange change() {
-        RowChange change = new RowChange(key);
-        for (TableCell cell : List.of(BucketIndexEntry.CELL, ReplicatedVersionState.removalCell(id), older)) {
+    RowCompareAndSet change() {
+        RowCompareAndSet change = new RowCompareAndSet(key);
+        for (CellAddress cell : List.of(BucketIndexEntry.CELL, ReplicatedVersionState.removalCell(id), older)) {
             change.expect(cell, cells.get(cell));
         }
         return change;

@@ -3,11 +3,11 @@ package io.spirula.rgw.replica;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -32,7 +32,7 @@ public record SyncLogEntry(
         REMOVED
     }
 
-    static SyncLogEntry of(ReplicatedVersionState item, boolean isEdit, String zone, ObjectGateway gateway) {
+    static SyncLogEntry of(ReplicatedVersionState item, boolean isEdit, String zone, GatewayStorageLayer gateway) {
         ObjectVersion version = item.version();
         return new SyncLogEntry(
                 item.key(),
@@ -60,11 +60,11 @@ public record SyncLogEntry(
         return Bytes.of(zone + "/" + id + "/");
     }
 
-    TableCell cell() {
-        return new TableCell(TableSection.PENDING, Bytes.of(zone + "/" + id + "/" + nonce));
+    CellAddress cell() {
+        return new CellAddress(TableSection.PENDING, Bytes.of(zone + "/" + id + "/" + nonce));
     }
 
-    void addTo(RowChange row) {
+    void addTo(RowCompareAndSet row) {
         Consumer<Encoder> fields =
                 out -> out.time(since).string(change.name()).string(order).u64(size);
         row.put(cell(), new Encoder().struct(1, 1, fields).toBytes());

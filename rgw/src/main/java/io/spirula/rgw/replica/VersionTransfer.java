@@ -18,16 +18,16 @@ import java.util.stream.Stream;
 public record VersionTransfer(ReplicatedVersionState item, Bytes body, long first, List<Bytes> pieces) {
 
     /** Identifies one piece (stripe) of an object's data, by its blob and its index within that blob. */
-    record Piece(BlobRef blob, long index) {
+    record BlobPieceId(BlobRef blob, long index) {
         int length() {
             return (int) Math.min(blob.pieceBytes(), blob.length() - index * blob.pieceBytes());
         }
 
         /** Returns the pieces of blobs from the one with the number {@code first} on. */
-        static Iterator<Piece> from(List<BlobRef> blobs, long first) {
+        static Iterator<BlobPieceId> from(List<BlobRef> blobs, long first) {
             return blobs.stream()
                     .flatMap(blob ->
-                            java.util.stream.LongStream.range(0, blob.pieces()).mapToObj(i -> new Piece(blob, i)))
+                            java.util.stream.LongStream.range(0, blob.pieces()).mapToObj(i -> new BlobPieceId(blob, i)))
                     .skip(first)
                     .iterator();
         }

@@ -52,11 +52,11 @@ final class AdmissionControl {
     private static final int SMALLEST_PART_BYTES = 5 << 20;
 
     /** The scheduler queue and the memory accounts of one user. */
-    record UserShare(
+    record UserQueueAndBudgets(
             FairScheduler.UserQueue lane,
-            RequestMemoryBudget.UserAccount running,
-            RequestMemoryBudget.UserAccount waiting,
-            RequestMemoryBudget.UserAccount spare,
+            RequestMemoryBudget.UserMemoryAccount running,
+            RequestMemoryBudget.UserMemoryAccount waiting,
+            RequestMemoryBudget.UserMemoryAccount spare,
             RequestBodyBudget documents) {}
 
     /**
@@ -75,7 +75,7 @@ final class AdmissionControl {
     }
 
     /** An admitted request, with its user's share and its memory reservation. */
-    record Ticket(UserShare share, RequestMemoryBudget.Lease lease) {
+    record AdmittedRequest(UserQueueAndBudgets share, RequestMemoryBudget.RequestMemoryReservation lease) {
         /** Charges the memory of the caller's parsed policies to the request. Fails with SlowDown. */
         void count(Caller caller) {
             long bytes = 0;
@@ -130,7 +130,7 @@ final class AdmissionControl {
     /** The budgets of anonymous requests. Separate, because one client can use any number of addresses. */
     private final MemoryBudgets ofAnonymous;
 
-    private final Map<String, UserShare> shares = new LruMap<>(MAX_USERS);
+    private final Map<String, UserQueueAndBudgets> shares = new LruMap<>(MAX_USERS);
 
     AdmissionControl(Reactor reactor, @Nullable LongSupplier cpuNanos, long heapBytes) {
         this.reactor = reactor;
@@ -150,11 +150,11 @@ final class AdmissionControl {
             @Nullable User signer,
             AuthenticatedRequest sender,
             RequestTarget target,
-            Function<Ticket, CompletableFuture<Response>> work) {
+            Function<AdmittedRequest, CompletableFuture<Response>> work) {
         MemoryBudgets pool = sender.user() == null ? ofAnonymous : ofUsers;
-        UserShare share = shares.computeIfAbsent(
+        UserQueueAndBudgets share = shares.computeIfAbsent(
                 user,
-                x -> new UserShare(
+                x -> new UserQueueAndBudgets(
                         scheduler.newLane(),
                         pool.running.newAccount(),
                         pool.waiting.newAccount(),
@@ -167,7 +167,7 @@ final class AdmissionControl {
         return reserve(share, sender.request().headBytes() + bytes(signer), workBytes)
                 .thenCompose(lease -> share.lane
                         .run(() -> {
-                            Ticket ticket = new Ticket(share, lease);
+                            AdmittedRequest ticket = new AdmittedRequest(share, lease);
                             return work.apply(ticket).thenApply(ticket::count);
                         })
                         .exceptionallyCompose(error -> delay(share, error))
@@ -189,8 +189,8 @@ final class AdmissionControl {
         return Character.BYTES * chars;
     }
 
-    private static CompletableFuture<RequestMemoryBudget.Lease> reserve(
-            UserShare share, long headBytes, long workBytes) {
+    private static CompletableFuture<RequestMemoryBudget.RequestMemoryReservation> reserve(
+            UserQueueAndBudgets share, long headBytes, long workBytes) {
         long bytes = REQUEST_BYTES + headBytes + workBytes;
         if (share.running.fits(bytes)) {
             return CompletableFuture.completedFuture(share.running.take(bytes));
@@ -198,12 +198,12 @@ final class AdmissionControl {
         if (workBytes == 0 && share.spare.fits(bytes)) {
             return CompletableFuture.completedFuture(share.spare.take(bytes));
         }
-        RequestMemoryBudget.Lease head = share.waiting.take(headBytes);
+        RequestMemoryBudget.RequestMemoryReservation head = share.waiting.take(headBytes);
         return share.running.await(bytes, MAX_WAIT).whenComplete((x, error) -> head.resize(0));
     }
 
     /** Delays a SlowDown error by one second while users compete, because a client may retry immediately. */
-    private CompletableFuture<Response> delay(UserShare share, Throwable error) {
+    private CompletableFuture<Response> delay(UserQueueAndBudgets share, Throwable error) {
         return share.lane.isContended()
                         && FutureFailures.cause(error) instanceof S3Exception refusal
                         && refusal.error() == S3Error.SLOW_DOWN
@@ -233,7 +233,8 @@ final class AdmissionControl {
         return DOCUMENT_BYTES + 3L * Math.clamp(sender.length(), 0, DOCUMENT_BYTES);
     }
 
-    private static Response hold(Response response, RequestMemoryBudget.Lease lease, boolean isDocument) {
+    private static Response hold(
+            Response response, RequestMemoryBudget.RequestMemoryReservation lease, boolean isDocument) {
         ByteSource body = response.body();
         if (body == ByteSource.EMPTY || response.length() >= 0 && response.length() <= SHORT_ANSWER_BYTES) {
             lease.resize(0);

@@ -18,18 +18,18 @@ import io.spirula.rgw.s3.access.AclOperations;
 import io.spirula.rgw.s3.access.BucketPolicy;
 import io.spirula.rgw.s3.access.BucketPublicAccess;
 import io.spirula.rgw.s3.access.OwnershipControls;
-import io.spirula.rgw.s3.bucket.AccountUsage;
 import io.spirula.rgw.s3.bucket.BucketVersioning;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import io.spirula.rgw.s3.bucket.DeleteBucket;
 import io.spirula.rgw.s3.bucket.DeleteObjects;
 import io.spirula.rgw.s3.bucket.GetBucketLocation;
+import io.spirula.rgw.s3.bucket.GetUsageOperation;
 import io.spirula.rgw.s3.bucket.HeadBucket;
 import io.spirula.rgw.s3.bucket.ListBuckets;
 import io.spirula.rgw.s3.bucket.ListObjectVersions;
 import io.spirula.rgw.s3.bucket.ListObjects;
 import io.spirula.rgw.s3.configuration.RequestPayment;
-import io.spirula.rgw.s3.configuration.UnsupportedConfiguration;
+import io.spirula.rgw.s3.configuration.UnsupportedBucketFeature;
 import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.encryption.BucketEncryption;
 import io.spirula.rgw.s3.lifecycle.BucketLifecycle;
@@ -94,7 +94,7 @@ final class Routes {
         add("service HEAD", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets"); // Load balancers probe with it.
         add("service POST", new AwsQueryProtocol(apis, TopicOperations::run), null);
 
-        add("service GET usage", new AccountUsage(), LIST_ALL_MY_BUCKETS, "get_self_usage");
+        add("service GET usage", new GetUsageOperation(), LIST_ALL_MY_BUCKETS, "get_self_usage");
 
         add("bucket PUT", new CreateBucket(), CREATE_BUCKET, "create_bucket");
         add("bucket DELETE", new DeleteBucket(), DELETE_BUCKET);
@@ -115,7 +115,7 @@ final class Routes {
                 PUT_BUCKET_REQUEST_PAYMENT,
                 "set_request_payment");
         add("bucket GET replication", Routes::noReplication, GET_REPLICATION_CONFIGURATION);
-        UnsupportedConfiguration accelerate = new UnsupportedConfiguration("AccelerateConfiguration");
+        UnsupportedBucketFeature accelerate = new UnsupportedBucketFeature("AccelerateConfiguration");
         add("bucket GET accelerate", accelerate::get, GET_ACCELERATE_CONFIGURATION);
         add("bucket PUT accelerate", accelerate::put, PUT_ACCELERATE_CONFIGURATION);
         add("bucket GET logging", BucketLogging::get, GET_BUCKET_LOGGING);
@@ -257,7 +257,7 @@ final class Routes {
             throw new S3Exception(subresource.isEmpty() ? S3Error.METHOD_NOT_ALLOWED : S3Error.NOT_IMPLEMENTED);
         }
         if (!target.isService() && !request.isRead()) {
-            AllowedWriteInputs.check(name, subresource(request.query()), request);
+            WriteRequestAllowlist.check(name, subresource(request.query()), request);
         }
         return route;
     }

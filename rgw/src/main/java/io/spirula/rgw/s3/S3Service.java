@@ -12,7 +12,7 @@ import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.auth.FormUpload;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
@@ -71,7 +71,7 @@ public final class S3Service {
 
     private static final int MAX_ATTEMPTS = 100;
 
-    private final ObjectGateway gateway;
+    private final GatewayStorageLayer gateway;
     private final Reactor reactor;
     private final Authenticator authenticator;
     private final RequestTargetParser targetParser;
@@ -92,7 +92,7 @@ public final class S3Service {
      * @param reactor the reactor on which the gateway's store completes its futures
      */
     public S3Service(
-            ObjectGateway gateway,
+            GatewayStorageLayer gateway,
             Reactor reactor,
             Authenticator authenticator,
             RequestTargetParser targetParser,
@@ -106,7 +106,7 @@ public final class S3Service {
      * @param cpuNanos the CPU time of the reactor thread, for fair scheduling of users; null disables fair scheduling
      */
     public S3Service(
-            ObjectGateway gateway,
+            GatewayStorageLayer gateway,
             Reactor reactor,
             Authenticator authenticator,
             RequestTargetParser targetParser,
@@ -137,7 +137,7 @@ public final class S3Service {
         Request request = options.proxy().original(received);
         String id = requestId();
         request.headers().set(NotificationEventResolver.REQUEST_ID, id);
-        RequestMeter meter = new RequestMeter(request, gateway, limiter, options.usageLog(), counters);
+        RequestUsageMeter meter = new RequestUsageMeter(request, gateway, limiter, options.usageLog(), counters);
         return FutureFailures.attempt(() -> run(meter.counted(), meter))
                 .exceptionally(error -> errorResponse(request, id, FutureFailures.cause(error)))
                 .thenApply(meter::finish)
@@ -147,7 +147,7 @@ public final class S3Service {
                         .with("date", HttpTime.format(gateway.clock().now())));
     }
 
-    private CompletableFuture<Response> run(Request request, RequestMeter meter) {
+    private CompletableFuture<Response> run(Request request, RequestUsageMeter meter) {
         if (request.method().equals("OPTIONS")) {
             GatewayApi.S3.require(options.apis());
             return admit(
@@ -170,7 +170,7 @@ public final class S3Service {
                     .exceptionallyCompose(error -> failWithCors(request, error))
                     .thenCompose(form -> {
                         AuthenticatedRequest upload = PostObject.asUpload(form, request);
-                        AllowedWriteInputs.check("object PUT", "", upload.request());
+                        WriteRequestAllowlist.check("object PUT", "", upload.request());
                         Bytes key = Bytes.of(upload.request().headers().get("key", ""));
                         return run(
                                 upload, addressed.withKey(key), meter, target -> target.withKey(key), target -> FORM);
@@ -194,8 +194,8 @@ public final class S3Service {
     private CompletableFuture<Response> admit(
             AuthenticatedRequest sender,
             RequestTarget addressed,
-            RequestMeter meter,
-            BiFunction<Caller, AdmissionControl.Ticket, CompletableFuture<Response>> work) {
+            RequestUsageMeter meter,
+            BiFunction<Caller, AdmissionControl.AdmittedRequest, CompletableFuture<Response>> work) {
         String id = sender.user();
         if (id == null) {
             return admission.run(
@@ -215,7 +215,7 @@ public final class S3Service {
         return new AuthenticatedRequest(null, null, null, AuthType.ANONYMOUS, request, 0, new Headers());
     }
 
-    private CompletableFuture<Response> administer(AuthenticatedRequest sender, RequestMeter meter) {
+    private CompletableFuture<Response> administer(AuthenticatedRequest sender, RequestUsageMeter meter) {
         GatewayApi.ADMIN.require(options.apis());
         return admit(sender, new RequestTarget("", "", Bytes.EMPTY, null), meter, (caller, ticket) -> {
             User user = caller.ownUser(); // A role does not have the capabilities of the user who assumed it.
@@ -228,7 +228,7 @@ public final class S3Service {
     private CompletableFuture<Response> run(
             AuthenticatedRequest sender,
             RequestTarget addressed,
-            RequestMeter meter,
+            RequestUsageMeter meter,
             UnaryOperator<RequestTarget> address,
             Function<RequestTarget, Route> find) {
         return admit(sender, addressed, meter, (caller, ticket) -> {
@@ -238,7 +238,7 @@ public final class S3Service {
         });
     }
 
-    private CompletableFuture<Response> run(RequestContext call, Route route, RequestMeter meter) {
+    private CompletableFuture<Response> run(RequestContext call, Route route, RequestUsageMeter meter) {
         CompletableFuture<Response> result = log.record(
                 call, route.action(), Routes.subresource(call.query()), () -> runUnrecorded(call, route, meter));
         return call.keepAlive()
@@ -250,7 +250,7 @@ public final class S3Service {
                                 FutureFailures.cause(error)));
     }
 
-    private CompletableFuture<Response> runUnrecorded(RequestContext call, Route route, RequestMeter meter) {
+    private CompletableFuture<Response> runUnrecorded(RequestContext call, Route route, RequestUsageMeter meter) {
         return CompletableFuture.completedFuture(call).thenCompose(x -> {
             meter.start(call, route);
             checkZone(call, route.action());
@@ -314,7 +314,7 @@ public final class S3Service {
         CompletableFuture<Boolean> exists = CompletableFuture.completedFuture(true);
         if (bucket != null && error instanceof StoreException.TableSealed) {
             exists = gateway.buckets().removeSealed(bucket).thenApply(x -> false);
-        } else if (bucket != null && error instanceof StoreException.Missing) {
+        } else if (bucket != null && error instanceof StoreException.TableOrBlobNotFound) {
             exists = gateway.buckets().findAgain(bucket).thenApply(now -> now != null);
         }
         return exists.thenCompose(still -> CompletableFuture.failedFuture(
@@ -322,7 +322,7 @@ public final class S3Service {
     }
 
     /** Handles an anonymous request to a bucket's static website endpoint. */
-    private CompletableFuture<Response> serveWebsite(Request request, String bucket, RequestMeter meter) {
+    private CompletableFuture<Response> serveWebsite(Request request, String bucket, RequestUsageMeter meter) {
         String key = UriEncoding.decode(request.path().replaceFirst("^/", ""), false);
         AuthenticatedRequest visitor = anonymous(request);
         RequestTarget target = new RequestTarget("", bucket, Bytes.of(key), null);
@@ -377,7 +377,7 @@ public final class S3Service {
     }
 
     private CompletableFuture<RequestContext> call(
-            AuthenticatedRequest sender, Caller caller, RequestTarget target, AdmissionControl.Ticket ticket) {
+            AuthenticatedRequest sender, Caller caller, RequestTarget target, AdmissionControl.AdmittedRequest ticket) {
         ticket.count(caller);
         FairScheduler.UserQueue lane = ticket.share().lane();
         RequestBodyBudget memory = sender.type() == AuthType.ANONYMOUS

@@ -20,8 +20,8 @@ public record S3ServiceOptions(
         Duration usagePeriod,
         String adminEntry,
         UserDefaults userDefaults,
-        TrustedProxy proxy,
+        TrustedProxyHeaders proxy,
         Set<GatewayApi> apis) {
     public static final S3ServiceOptions DEFAULT = new S3ServiceOptions(
-            false, Duration.ofSeconds(30), "admin", UserDefaults.NONE, TrustedProxy.NONE, GatewayApi.ALL);
+            false, Duration.ofSeconds(30), "admin", UserDefaults.NONE, TrustedProxyHeaders.NONE, GatewayApi.ALL);
 }

@@ -21,7 +21,7 @@ public interface BlobStore {
 
     /**
      * Reads up to {@code length} bytes of one piece from {@code offset} on. Returns fewer if the piece ends before.
-     * Fails with {@link StoreException.Missing} if the piece does not exist. The bytes may be in a
+     * Fails with {@link StoreException.TableOrBlobNotFound} if the piece does not exist. The bytes may be in a
      * {@link io.spirula.common.encoding.PooledBuffer}.
      */
     CompletableFuture<Bytes> read(String id, long index, int offset, int length);

@@ -27,7 +27,7 @@ public final class CachedTable implements Table {
      */
     private static final Duration TTL = Duration.ofMinutes(1);
 
-    private record CacheKey(Bytes row, TableCell cell) {
+    private record CacheKey(Bytes row, CellAddress cell) {
         long size() {
             return 100L + row.size() + cell.column().size();
         }
@@ -38,7 +38,7 @@ public final class CachedTable implements Table {
     private final Table table;
     private final CacheInvalidationChannel notices;
     private final Clock clock;
-    private final BiPredicate<Bytes, TableCell> isOnlyListed;
+    private final BiPredicate<Bytes, CellAddress> isOnlyListed;
     /** The cached cells, least recently used first. */
     private final LinkedHashMap<CacheKey, CachedValue> cache = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -55,7 +55,7 @@ public final class CachedTable implements Table {
      *     need no invalidation.
      */
     public CachedTable(
-            Table table, CacheInvalidationChannel notices, Clock clock, BiPredicate<Bytes, TableCell> isOnlyListed) {
+            Table table, CacheInvalidationChannel notices, Clock clock, BiPredicate<Bytes, CellAddress> isOnlyListed) {
         this.isOnlyListed = isOnlyListed;
         this.table = table;
         this.notices = notices;
@@ -68,14 +68,14 @@ public final class CachedTable implements Table {
     }
 
     @Override
-    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+    public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
         CacheInvalidationChannel.Subscription subscribed = subscription;
         if (subscribed == null || !subscribed.isCurrent()) {
             return table.read(row, cells);
         }
         long before;
         synchronized (this) {
-            Map<TableCell, Bytes> found = find(row, cells);
+            Map<CellAddress, Bytes> found = find(row, cells);
             if (found.size() == cells.size()) {
                 return CompletableFuture.completedFuture(found);
             }
@@ -87,10 +87,10 @@ public final class CachedTable implements Table {
         });
     }
 
-    private Map<TableCell, Bytes> find(Bytes row, Collection<TableCell> cells) {
+    private Map<CellAddress, Bytes> find(Bytes row, Collection<CellAddress> cells) {
         long oldest = clock.nanoTime() - TTL.toNanos();
-        Map<TableCell, Bytes> found = new HashMap<>();
-        for (TableCell cell : cells) {
+        Map<CellAddress, Bytes> found = new HashMap<>();
+        for (CellAddress cell : cells) {
             CachedValue value = cache.get(new CacheKey(row, cell));
             if (value == null || value.sinceNanos - oldest < 0) {
                 break;
@@ -100,7 +100,7 @@ public final class CachedTable implements Table {
         return found;
     }
 
-    private synchronized void add(Bytes row, Map<TableCell, Bytes> found, long changesBefore) {
+    private synchronized void add(Bytes row, Map<CellAddress, Bytes> found, long changesBefore) {
         if (changes != changesBefore) {
             return;
         }
@@ -128,13 +128,13 @@ public final class CachedTable implements Table {
     }
 
     @Override
-    public CompletableFuture<Boolean> commit(RowChange change) {
+    public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         CompletableFuture<Boolean> result = table.commit(change);
         return result.handle((held, error) -> error != null || held).thenCompose(mayBeApplied -> {
             // If the commit was rejected, the cached values of the cells that it expected may be stale.
             invalidate(change.row(), change.expected().keySet());
             invalidate(change.row(), change.values().keySet());
-            List<TableCell> old = change.values().keySet().stream()
+            List<CellAddress> old = change.values().keySet().stream()
                     .filter(cell -> !isNew(change, cell) && !isOnlyListed.test(change.row(), cell))
                     .toList();
             return old.isEmpty() || !mayBeApplied
@@ -143,7 +143,7 @@ public final class CachedTable implements Table {
         });
     }
 
-    private static boolean isNew(RowChange change, TableCell cell) {
+    private static boolean isNew(RowCompareAndSet change, CellAddress cell) {
         Optional<Bytes> expected = change.expected().get(cell);
         return expected != null && expected.isEmpty();
     }
@@ -158,7 +158,7 @@ public final class CachedTable implements Table {
         return table.counters();
     }
 
-    private static Bytes encode(Bytes row, List<TableCell> cells) {
+    private static Bytes encode(Bytes row, List<CellAddress> cells) {
         return new Encoder()
                 .bytes(row)
                 .list(cells, (cell, out) -> out.string(cell.section().name()).bytes(cell.column()))
@@ -174,10 +174,10 @@ public final class CachedTable implements Table {
         }
         Decoder in = new Decoder(notice);
         Bytes row = in.bytes();
-        invalidate(row, in.list(i -> new TableCell(TableSection.valueOf(i.string()), i.bytes())));
+        invalidate(row, in.list(i -> new CellAddress(TableSection.valueOf(i.string()), i.bytes())));
     }
 
-    private synchronized void invalidate(Bytes row, Collection<TableCell> changed) {
+    private synchronized void invalidate(Bytes row, Collection<CellAddress> changed) {
         changes++;
         changed.forEach(cell -> evict(new CacheKey(row, cell)));
     }

@@ -19,7 +19,7 @@ public interface GatewayStore extends AutoCloseable {
     /** Removes a table with all its entries. Succeeds if the table does not exist. */
     CompletableFuture<Void> dropTable(String name);
 
-    /** Returns a table that exists. Access to a missing table fails with {@link StoreException.Missing}. */
+    /** Returns a table that exists. Access to a missing table fails with {@link StoreException.TableOrBlobNotFound}. */
     Table table(String name);
 
     /** Returns the blob store of a placement target, such as STANDARD; see {@link StorageClassPlacement}. */

@@ -81,9 +81,9 @@ public final class MemoryStore implements GatewayStore {
     private record MemoryTable(Map<String, TableData> tables, String name) implements Table {
 
         @Override
-        public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+        public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
             return contents().thenApply(table -> {
-                Map<TableCell, Bytes> found = new HashMap<>();
+                Map<CellAddress, Bytes> found = new HashMap<>();
                 cells.forEach(cell -> found.computeIfAbsent(cell, _ -> table.entries.get(key(row, cell))));
                 return found;
             });
@@ -112,12 +112,13 @@ public final class MemoryStore implements GatewayStore {
         }
 
         @Override
-        public CompletableFuture<Boolean> commit(RowChange change) {
+        public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
             return contents().thenApply(table -> {
                 if (table.sealed && change.putsValues()) {
                     throw new StoreException.TableSealed("table '" + name + "' is sealed");
                 }
-                for (Map.Entry<TableCell, Optional<Bytes>> e : change.expected().entrySet()) {
+                for (Map.Entry<CellAddress, Optional<Bytes>> e :
+                        change.expected().entrySet()) {
                     Optional<Bytes> value = Optional.ofNullable(table.entries.get(key(change.row(), e.getKey())));
                     if (!value.equals(e.getValue())) {
                         return false;
@@ -147,14 +148,15 @@ public final class MemoryStore implements GatewayStore {
             return contents().thenApply(table -> Map.copyOf(table.counters));
         }
 
-        private static EntryKey key(Bytes row, TableCell cell) {
+        private static EntryKey key(Bytes row, CellAddress cell) {
             return new EntryKey(cell.section(), row, cell.column());
         }
 
         private CompletableFuture<TableData> contents() {
             TableData table = tables.get(name);
             return table == null
-                    ? CompletableFuture.failedFuture(new StoreException.Missing("there is no table '" + name + "'"))
+                    ? CompletableFuture.failedFuture(
+                            new StoreException.TableOrBlobNotFound("there is no table '" + name + "'"))
                     : CompletableFuture.completedFuture(table);
         }
     }
@@ -171,7 +173,7 @@ public final class MemoryStore implements GatewayStore {
             @Nullable Bytes piece = pieces.get(new BlobPieceKey(id, index));
             if (piece == null) {
                 return CompletableFuture.failedFuture(
-                        new StoreException.Missing("blob " + id + " has no piece " + index));
+                        new StoreException.TableOrBlobNotFound("blob " + id + " has no piece " + index));
             }
             int from = Math.min(offset, piece.size());
             return CompletableFuture.completedFuture(piece.slice(from, Math.min(length, piece.size() - from)));

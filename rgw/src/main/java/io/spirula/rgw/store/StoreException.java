@@ -11,8 +11,8 @@ public class StoreException extends RuntimeException {
     }
 
     /** A table or a blob does not exist. */
-    public static final class Missing extends StoreException {
-        public Missing(String message) {
+    public static final class TableOrBlobNotFound extends StoreException {
+        public TableOrBlobNotFound(String message) {
             super(message);
         }
     }
@@ -25,8 +25,8 @@ public class StoreException extends RuntimeException {
     }
 
     /** Another process uses the store. */
-    public static final class InUse extends StoreException {
-        public InUse(String message, Throwable cause) {
+    public static final class LockedByOtherProcess extends StoreException {
+        public LockedByOtherProcess(String message, Throwable cause) {
             super(message, cause);
         }
     }

@@ -72,10 +72,10 @@ public interface Table {
     }
 
     /** Reads several cells of one row atomically. Cells without a value are absent from the result. */
-    CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells);
+    CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells);
 
     /** Returns the decoded value of a cell, or null if it has none. */
-    default <T> CompletableFuture<@Nullable T> find(Bytes row, TableCell cell, Function<Bytes, T> decode) {
+    default <T> CompletableFuture<@Nullable T> find(Bytes row, CellAddress cell, Function<Bytes, T> decode) {
         return read(row, List.of(cell)).thenApply(cells -> {
             Bytes value = cells.get(cell);
             return value == null ? null : decode.apply(value);
@@ -83,7 +83,7 @@ public interface Table {
     }
 
     /** Returns the decoded values of cells of one row in the order of the cells, and skips those without a value. */
-    default <T> CompletableFuture<List<T>> readAll(Bytes row, List<TableCell> cells, Function<Bytes, T> decode) {
+    default <T> CompletableFuture<List<T>> readAll(Bytes row, List<CellAddress> cells, Function<Bytes, T> decode) {
         return read(row, cells)
                 .thenApply(found -> cells.stream()
                         .filter(found::containsKey)
@@ -111,7 +111,7 @@ public interface Table {
      * Atomically applies a change of one row if all its preconditions hold. Returns false, and changes nothing, if one
      * does not. If the future fails, the change may have been applied.
      */
-    CompletableFuture<Boolean> commit(RowChange change);
+    CompletableFuture<Boolean> commit(RowCompareAndSet change);
 
     /**
      * Closes the table to new values if one section has no entries, as the deletion of an empty bucket needs. From then

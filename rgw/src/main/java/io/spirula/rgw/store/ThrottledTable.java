@@ -11,7 +11,7 @@ public record ThrottledTable(Table table, UserThrottle throttle) implements Tabl
     private static final int ENTRY_BYTES = 4 << 10;
 
     @Override
-    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+    public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
         return throttle.call(0, () -> table.read(row, cells));
     }
 
@@ -31,7 +31,7 @@ public record ThrottledTable(Table table, UserThrottle throttle) implements Tabl
     }
 
     @Override
-    public CompletableFuture<Boolean> commit(RowChange change) {
+    public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         return throttle.call(0, () -> table.commit(change));
     }
 

@@ -10,10 +10,10 @@ import java.util.function.Function;
  * A table that reads from another table and passes each commit to a function, for example to forward metadata writes to
  * the master zone.
  */
-public record WriteForwardingTable(Table table, Function<RowChange, CompletableFuture<Boolean>> committer)
+public record WriteForwardingTable(Table table, Function<RowCompareAndSet, CompletableFuture<Boolean>> committer)
         implements Table {
     @Override
-    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+    public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
         return table.read(row, cells);
     }
 
@@ -23,7 +23,7 @@ public record WriteForwardingTable(Table table, Function<RowChange, CompletableF
     }
 
     @Override
-    public CompletableFuture<Boolean> commit(RowChange change) {
+    public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         return committer.apply(change);
     }
 

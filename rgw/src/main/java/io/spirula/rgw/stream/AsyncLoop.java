@@ -40,7 +40,7 @@ public final class AsyncLoop {
      * Runs {@code step} with a first state, and then with the state that each step returns, until one returns a result.
      */
     public static <S, R> CompletableFuture<R> iterate(S first, Function<S, CompletableFuture<LoopStep<S, R>>> step) {
-        return new Iteration<>(first, step).run();
+        return new LoopState<>(first, step).run();
     }
 
     /**
@@ -144,11 +144,11 @@ public final class AsyncLoop {
     }
 
     /** The state of {@link #iterate} between two steps. */
-    private static final class Iteration<S, R> {
+    private static final class LoopState<S, R> {
         private final Function<S, CompletableFuture<LoopStep<S, R>>> step;
         private LoopStep<S, R> current;
 
-        Iteration(S first, Function<S, CompletableFuture<LoopStep<S, R>>> step) {
+        LoopState(S first, Function<S, CompletableFuture<LoopStep<S, R>>> step) {
             this.step = step;
             current = LoopStep.next(first);
         }

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.MetadataDocumentStore;
+import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.store.ScanPosition;
@@ -138,15 +138,18 @@ final class FullSyncScanner {
     private Progress begin(Bucket bucket, @Nullable Progress last) {
         long now = zones.nowMs();
         if (last == null || !last.scope.equals(scope(bucket))) {
-            return new Progress(scope(bucket), BucketComparison.START, now, 0, SHORTEST_INTERVAL.toMillis() / 2);
+            return new Progress(
+                    scope(bucket), CrossZoneBucketComparison.START, now, 0, SHORTEST_INTERVAL.toMillis() / 2);
         }
         // The clock may have been set back.
         boolean isDue = last.at == null && Math.abs(now - last.beganMs) >= last.intervalMs;
-        return isDue ? new Progress(last.scope, BucketComparison.START, now, last.completeMs, last.intervalMs) : last;
+        return isDue
+                ? new Progress(last.scope, CrossZoneBucketComparison.START, now, last.completeMs, last.intervalMs)
+                : last;
     }
 
     private CompletableFuture<Long> completeMs(Bucket bucket, String ofZone) {
-        MetadataDocumentStore settings = zones.gateway().settings(bucket);
+        NamedDocumentStore settings = zones.gateway().settings(bucket);
         return settings.find(KIND, ofZone)
                 .thenApply(FullSyncScanner::parse)
                 .thenApply(read -> read == null ? 0 : read.completeMs);
@@ -157,7 +160,7 @@ final class FullSyncScanner {
     }
 
     private CompletableFuture<Void> comparePages(Bucket bucket) {
-        MetadataDocumentStore settings = zones.gateway().settings(bucket);
+        NamedDocumentStore settings = zones.gateway().settings(bucket);
         return AsyncLoop.follow(
                 0,
                 pages -> settings.find(KIND, zone).thenCompose(stored -> {
@@ -189,7 +192,7 @@ final class FullSyncScanner {
             return completedFuture(advance(progress, null, false));
         }
         BucketReplica replica = zones.replica(bucket);
-        BucketComparison comparison = new BucketComparison(zones, bucket, zone, prefixes);
+        CrossZoneBucketComparison comparison = new CrossZoneBucketComparison(zones, bucket, zone, prefixes);
         boolean isFullSync = progress.completeMs == 0;
         List<ReplicatedVersionState> unmarked = new ArrayList<>();
         return comparison

@@ -5,16 +5,17 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.LoopStep;
+import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class MetadataSync {
     private static final int PARALLEL = 16;
     private static final int MAX_ATTEMPTS = 3;
     private static final Bytes SETTINGS = Bytes.of("setting.");
-    private static final Bytes GLOBAL = Bytes.of("setting." + ObjectGateway.GLOBAL);
+    private static final Bytes GLOBAL = Bytes.of("setting." + GatewayStorageLayer.GLOBAL);
 
     /**
      * The start positions of the kinds of metadata to sync. They are ordered so that a record, such as a user, is
@@ -77,14 +78,14 @@ final class MetadataSync {
     MetadataSync(RealmView zones) {
         this.zones = zones;
         this.root = zones.gateway().root();
-        this.uncached = zones.gateway().store().table(ObjectGateway.ROOT);
+        this.uncached = zones.gateway().store().table(GatewayStorageLayer.ROOT);
     }
 
     /**
      * Returns whether a metadata cell is replicated to all zones. The pools of storage classes, for example, are local
      * to each zone.
      */
-    private static boolean isShared(Bytes row, TableCell cell) {
+    private static boolean isShared(Bytes row, CellAddress cell) {
         return cell.section() == TableSection.SETTING
                 ? row.startsWith(SETTINGS)
                         && !(row.equals(GLOBAL) && cell.column().startsWith(Bytes.of(StorageClassPlacement.SETTING)))
@@ -95,8 +96,8 @@ final class MetadataSync {
      * Commits a metadata change that originates in this zone: locally if this is the master zone, and otherwise by
      * forwarding it to the master.
      */
-    CompletableFuture<Boolean> commit(RowChange change) {
-        List<ZoneRpc.CellValue> values = shared(change.row(), change.values());
+    CompletableFuture<Boolean> commit(RowCompareAndSet change) {
+        List<ZoneRpc.MetadataCellValue> values = shared(change.row(), change.values());
         if (values.isEmpty() || !zones.membership().isInRealm()) {
             return root.commit(change);
         }
@@ -107,10 +108,10 @@ final class MetadataSync {
                         : commitAtMaster(change, values));
     }
 
-    private CompletableFuture<Boolean> commitAtMaster(RowChange change, List<ZoneRpc.CellValue> values) {
-        List<ZoneRpc.CellValue> expected = shared(change.row(), change.expected());
-        List<TableCell> cells = Stream.concat(expected.stream(), values.stream())
-                .map(ZoneRpc.CellValue::cell)
+    private CompletableFuture<Boolean> commitAtMaster(RowCompareAndSet change, List<ZoneRpc.MetadataCellValue> values) {
+        List<ZoneRpc.MetadataCellValue> expected = shared(change.row(), change.expected());
+        List<CellAddress> cells = Stream.concat(expected.stream(), values.stream())
+                .map(ZoneRpc.MetadataCellValue::cell)
                 .distinct()
                 .toList();
         return forward(new ZoneRpc.MetadataCommitRequest(change.row(), expected, values, cells), MAX_ATTEMPTS)
@@ -120,17 +121,17 @@ final class MetadataSync {
                 });
     }
 
-    private static List<ZoneRpc.CellValue> shared(Bytes row, Map<TableCell, Optional<Bytes>> cells) {
+    private static List<ZoneRpc.MetadataCellValue> shared(Bytes row, Map<CellAddress, Optional<Bytes>> cells) {
         return cells.entrySet().stream()
                 .filter(entry -> isShared(row, entry.getKey()))
-                .map(entry ->
-                        new ZoneRpc.CellValue(entry.getKey(), entry.getValue().orElse(null)))
+                .map(entry -> new ZoneRpc.MetadataCellValue(
+                        entry.getKey(), entry.getValue().orElse(null)))
                 .toList();
     }
 
     /** Fetches a bucket's metadata from the master zone now, without waiting for the next metadata sync. */
     CompletableFuture<Boolean> refresh(ZoneRpc.BucketName bucket) {
-        TableCell cell = BucketRegistry.cell(bucket.tenant(), bucket.name());
+        CellAddress cell = BucketRegistry.cell(bucket.tenant(), bucket.name());
         ZoneRpc.MetadataCommitRequest read =
                 new ZoneRpc.MetadataCommitRequest(BucketRegistry.row(), List.of(), List.of(), List.of(cell));
         return zones.membership().isMaster() ? completedFuture(true) : forward(read, 1);
@@ -141,8 +142,8 @@ final class MetadataSync {
                 .thenCompose(before -> zones.master()
                         .call(ZoneRpc.COMMIT, change)
                         .thenCompose(outcome -> {
-                            RowChange copy = new RowChange(change.row());
-                            for (ZoneRpc.CellValue value : outcome.values()) {
+                            RowCompareAndSet copy = new RowCompareAndSet(change.row());
+                            for (ZoneRpc.MetadataCellValue value : outcome.values()) {
                                 copy.replace(value.cell(), before.get(value.cell()), value.value());
                             }
                             ZoneRpc.MetadataCommitRequest readAgain = new ZoneRpc.MetadataCommitRequest(
@@ -155,7 +156,7 @@ final class MetadataSync {
                         }));
     }
 
-    private CompletableFuture<Boolean> install(RowChange change) {
+    private CompletableFuture<Boolean> install(RowCompareAndSet change) {
         return zones.buckets().prepare(change).thenCompose(x -> root.commit(change));
     }
 
@@ -164,7 +165,7 @@ final class MetadataSync {
      * and the current values of the requested cells.
      */
     CompletableFuture<ZoneRpc.MetadataCommitResponse> commitForwarded(ZoneRpc.MetadataCommitRequest asked) {
-        RowChange change = new RowChange(asked.row()).add(CHANGES, 1);
+        RowCompareAndSet change = new RowCompareAndSet(asked.row()).add(CHANGES, 1);
         asked.expected().forEach(value -> change.expect(value.cell(), value.value()));
         asked.values().forEach(value -> change.set(value.cell(), value.value()));
         return (asked.values().isEmpty() ? completedFuture(true) : install(change))
@@ -172,7 +173,7 @@ final class MetadataSync {
                         .thenApply(cells -> new ZoneRpc.MetadataCommitResponse(
                                 held,
                                 asked.wanted().stream()
-                                        .map(cell -> new ZoneRpc.CellValue(cell, cells.get(cell)))
+                                        .map(cell -> new ZoneRpc.MetadataCellValue(cell, cells.get(cell)))
                                         .toList())));
     }
 
@@ -194,7 +195,7 @@ final class MetadataSync {
                 .thenApply(page -> new ZoneRpc.MetadataPageResponse(
                         false,
                         page.entries().stream()
-                                .filter(e -> isShared(e.row(), new TableCell(from.section(), e.column())))
+                                .filter(e -> isShared(e.row(), new CellAddress(from.section(), e.column())))
                                 .toList(),
                         from.after(page)));
     }
@@ -240,7 +241,7 @@ final class MetadataSync {
             return zones.master().call(ZoneRpc.METADATA, range).thenCompose(answer -> {
                 ZoneRpc.MetadataPageResponse master = answer.same() ? own : answer;
                 ScanPosition end = first(own.next(), master.next());
-                List<RowChange> changes = differences(from.section(), own, master, end);
+                List<RowCompareAndSet> changes = differences(from.section(), own, master, end);
                 List<Boolean> held = new ArrayList<>();
                 return AsyncLoop.each(
                                 changes, PARALLEL, change -> install(change).thenAccept(held::add))
@@ -263,7 +264,7 @@ final class MetadataSync {
      * Returns the changes that make the local metadata before {@code end} equal to the master zone's, one per differing
      * cell.
      */
-    private static List<RowChange> differences(
+    private static List<RowCompareAndSet> differences(
             TableSection section,
             ZoneRpc.MetadataPageResponse own,
             ZoneRpc.MetadataPageResponse master,
@@ -274,8 +275,8 @@ final class MetadataSync {
                 .distinct()
                 .filter(at -> !Optional.ofNullable(before.get(at)).equals(Optional.ofNullable(after.get(at))))
                 .map(at -> {
-                    TableCell cell = new TableCell(section, at.column());
-                    return new RowChange(at.row()).replace(cell, before.get(at), after.get(at));
+                    CellAddress cell = new CellAddress(section, at.column());
+                    return new RowCompareAndSet(at.row()).replace(cell, before.get(at), after.get(at));
                 })
                 .toList();
     }

@@ -6,13 +6,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.ReplicationHooks;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.replica.SyncLogEntry;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The worker shows that it is alive by rewriting the zone's sync status. Another gateway takes over if the status
  * has not changed for ten seconds. Two simultaneous workers are harmless: they only duplicate some work.
  */
-public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
+public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
     private static final Duration TAKEOVER = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -58,7 +58,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     private final SyncLimits limits;
     private final MetadataSync metadata;
     private final SyncRpcServer service;
-    private final SyncTasks tasks;
+    private final SyncTaskRunner tasks;
     private final Map<String, PeerZoneReplicator> peers = new TreeMap<>();
     private String name = "";
     private boolean isWorker;
@@ -71,12 +71,12 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     private volatile @Nullable SyncStatus status;
     private long statusSinceNanos;
 
-    private MultisiteAgent(ObjectGateway gateway, Reactor reactor, ZoneTransport transport, SyncLimits limits) {
+    private MultisiteAgent(GatewayStorageLayer gateway, Reactor reactor, ZoneTransport transport, SyncLimits limits) {
         this.limits = limits;
         zones = new RealmView(gateway, reactor, transport, this::send);
         metadata = new MetadataSync(zones);
         service = new SyncRpcServer(zones, metadata);
-        tasks = new SyncTasks(reactor, gateway.background());
+        tasks = new SyncTaskRunner(reactor, gateway.background());
     }
 
     /**
@@ -86,7 +86,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
      * @param reactor the reactor on which the gateway's store completes its futures
      */
     public static CompletableFuture<MultisiteAgent> open(
-            ObjectGateway gateway, Reactor reactor, ZoneTransport transport, SyncLimits limits) {
+            GatewayStorageLayer gateway, Reactor reactor, ZoneTransport transport, SyncLimits limits) {
         MultisiteAgent site = new MultisiteAgent(gateway, reactor, transport, limits);
         gateway.replicate(site);
         return site.zones.refresh().thenApply(x -> site);
@@ -98,16 +98,16 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
      */
     public void start() {
         name = zones.gateway().uniqueName();
-        CompletableFuture<Duration> idle = completedFuture(SyncTasks.PAUSE);
+        CompletableFuture<Duration> idle = completedFuture(SyncTaskRunner.PAUSE);
         tasks.repeat(
                 "read the period",
                 Duration.ZERO,
-                () -> zones.refresh().thenCompose(this::follow).thenApply(x -> SyncTasks.PAUSE));
+                () -> zones.refresh().thenCompose(this::follow).thenApply(x -> SyncTaskRunner.PAUSE));
         tasks.repeat(SyncStatus.METADATA, POLL, () -> isWorker ? copyMetadata() : idle);
         tasks.repeat("count the logs", POLL, () -> isWorker ? count() : idle);
     }
 
-    public ObjectGateway gateway() {
+    public GatewayStorageLayer gateway() {
         return zones.gateway();
     }
 
@@ -150,7 +150,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Boolean> commit(RowChange change) {
+    public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         return metadata.commit(change);
     }
 
@@ -234,7 +234,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         Period.ZoneGroup own = membership.group();
         // A zone that has been removed from the period still serves the objects that it has.
         return own.id().isEmpty()
-                ? new BucketLocation(ObjectGateway.REGION, null)
+                ? new BucketLocation(GatewayStorageLayer.REGION, null)
                 : new BucketLocation(home.apiName(), home.id().equals(own.id()) ? null : home.endpoint());
     }
 
@@ -294,7 +294,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
             return CompletableFuture.allOf();
         }
         SortedMap<String, String> problems = new TreeMap<>(tasks.problems());
-        List<SyncStatus.Peer> all =
+        List<SyncStatus.PeerZoneSyncStatus> all =
                 peers.values().stream().map(peer -> peer.status(problems)).toList();
         long copiedMs = copiedTerm.isEmpty() && read != null
                 ? read.metadataMs()
@@ -312,7 +312,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         return new SyncBacklogCounter(zones, peers)
                 .run()
                 .thenApply(x -> Duration.ofNanos(Math.clamp(
-                        REST * (zones.nanoTime() - start), SyncTasks.PAUSE.toNanos(), LONGEST_REST.toNanos())));
+                        REST * (zones.nanoTime() - start), SyncTaskRunner.PAUSE.toNanos(), LONGEST_REST.toNanos())));
     }
 
     private CompletableFuture<Duration> copyMetadata() {

@@ -74,7 +74,8 @@ record OrphanBucketRescue(RealmView zones) {
                 .store()
                 .table(orphan.table())
                 .seal(TableSection.CURRENT)
-                .exceptionallyCompose(FutureFailures.on(StoreException.Missing.class, () -> completedFuture(true)))
+                .exceptionallyCompose(
+                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, () -> completedFuture(true)))
                 .thenCompose(empty -> empty
                         ? zones.buckets().release(orphan, true)
                         : successor(orphan, orphan.name(), 0)

@@ -30,7 +30,7 @@ final class PeerZoneReplicator {
     private final ZoneRpcClient link;
     private final SyncOutbox outbox;
     private final FullSyncScanner repair;
-    private final SyncTasks tasks;
+    private final SyncTaskRunner tasks;
     private List<Bucket> behind = List.of();
     private SyncBacklog backlog = SyncBacklog.UNKNOWN;
     private long reportedMs;
@@ -50,7 +50,7 @@ final class PeerZoneReplicator {
         link = zones.link(zone);
         outbox = new SyncOutbox(zones, link, limits);
         repair = new FullSyncScanner(zones, zone);
-        tasks = new SyncTasks(zones.reactor(), zones.background());
+        tasks = new SyncTaskRunner(zones.reactor(), zones.background());
         SyncLogReader feeder = new SyncLogReader(zones, zone, outbox);
         CompletableFuture<Duration> idle = completedFuture(Duration.ofSeconds(1));
         BooleanSupplier compares = () -> isWorker.getAsBoolean()
@@ -133,7 +133,7 @@ final class PeerZoneReplicator {
                     return zones.adopt(answer.period()).thenApply(membership -> {
                         periodProblem = conflict(membership.period(), answer.period());
                         tasks.report(agreeing(), periodProblem);
-                        return SyncTasks.PAUSE;
+                        return SyncTaskRunner.PAUSE;
                     });
                 });
     }
@@ -161,14 +161,14 @@ final class PeerZoneReplicator {
      * Returns the status of the replication to this peer zone. Failures of background tasks that the status has no
      * field for are added to {@code problems}.
      */
-    SyncStatus.Peer status(Map<String, String> problems) {
+    SyncStatus.PeerZoneSyncStatus status(Map<String, String> problems) {
         tasks.problems().forEach((task, problem) -> {
             if (!List.of(greeting(), sending(), agreeing()).contains(task)) {
                 problems.put(task, problem);
             }
         });
         String problem = link.problem().isEmpty() ? tasks.problems().getOrDefault(greeting(), "") : link.problem();
-        return new SyncStatus.Peer(
+        return new SyncStatus.PeerZoneSyncStatus(
                 zone,
                 problem,
                 periodProblem,

@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicationTargets;
 import io.spirula.rgw.replica.SyncLogEntry;
@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 
 /** This zone's view of its realm: the other zones, the links to them, and which objects flow where. */
 final class RealmView implements ReplicationTargets {
-    private final ObjectGateway gateway;
+    private final GatewayStorageLayer gateway;
     private final Reactor reactor;
     private final ZoneTransport transport;
     private final ZoneConfigStore store;
@@ -41,15 +41,18 @@ final class RealmView implements ReplicationTargets {
      * @param marked is called with each new sync log entry once it is durable
      */
     RealmView(
-            ObjectGateway gateway, Reactor reactor, ZoneTransport transport, BiConsumer<Bucket, SyncLogEntry> marked) {
+            GatewayStorageLayer gateway,
+            Reactor reactor,
+            ZoneTransport transport,
+            BiConsumer<Bucket, SyncLogEntry> marked) {
         this.gateway = gateway;
         this.reactor = reactor;
         this.transport = transport;
         this.marked = marked;
-        this.store = new ZoneConfigStore(gateway.store().table(ObjectGateway.ROOT));
+        this.store = new ZoneConfigStore(gateway.store().table(GatewayStorageLayer.ROOT));
     }
 
-    ObjectGateway gateway() {
+    GatewayStorageLayer gateway() {
         return gateway;
     }
 

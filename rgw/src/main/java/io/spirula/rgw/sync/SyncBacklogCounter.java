@@ -115,7 +115,8 @@ final class SyncBacklogCounter {
                                 .thenCompose(page ->
                                         count(bucket, page.entries()).thenApply(x -> Optional.ofNullable(page.next()))))
                 .whenComplete((x, error) -> counts.values().forEach(count -> count.end(bucket)))
-                .exceptionallyCompose(FutureFailures.on(StoreException.Missing.class, () -> restoreTable(bucket)));
+                .exceptionallyCompose(
+                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, () -> restoreTable(bucket)));
     }
 
     /**

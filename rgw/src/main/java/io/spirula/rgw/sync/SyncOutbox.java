@@ -182,13 +182,13 @@ final class SyncOutbox {
      * Reads a page of a bucket's sync log. Omits entries that are removed during the read, so that their data is not
      * sent again.
      */
-    CompletableFuture<BucketReplica.Page<SyncLogEntry>> read(Bucket bucket, ScanPosition from) {
+    CompletableFuture<BucketReplica.IndexSectionPage<SyncLogEntry>> read(Bucket bucket, ScanPosition from) {
         Set<String> gone = new HashSet<>();
         removed = gone;
         return zones.replica(bucket)
                 .marks(from)
                 .whenComplete((page, error) -> removed = null)
-                .thenApply(page -> new BucketReplica.Page<>(
+                .thenApply(page -> new BucketReplica.IndexSectionPage<>(
                         page.entries().stream()
                                 .filter(mark -> !gone.contains(mark.nonce()))
                                 .toList(),
@@ -279,7 +279,7 @@ final class SyncOutbox {
                         () -> AsyncLoop.each(batch, batch.size(), entry -> load(entry, loaded, parcels))
                                 .thenCompose(x -> zones.after(reserve(parcels)))
                                 .thenCompose(x -> parcels.isEmpty()
-                                        ? completedFuture(List.<ZoneRpc.OfferResult>of())
+                                        ? completedFuture(List.<ZoneRpc.OfferedVersionResult>of())
                                         : offer(parcels))
                                 .whenComplete((receipts, error) -> {
                                     boolean counts = era == outages;
@@ -333,7 +333,7 @@ final class SyncOutbox {
         return Duration.ofNanos(wait);
     }
 
-    private CompletableFuture<List<ZoneRpc.OfferResult>> offer(List<ZoneRpc.OfferedVersion> parcels) {
+    private CompletableFuture<List<ZoneRpc.OfferedVersionResult>> offer(List<ZoneRpc.OfferedVersion> parcels) {
         long start = zones.nanoTime();
         int era = link.outages();
         return link.call(ZoneRpc.OFFER, parcels).whenComplete((receipts, error) -> {
@@ -353,7 +353,7 @@ final class SyncOutbox {
         return mayGrow ? 1 : 0;
     }
 
-    private void handle(QueuedVersion entry, ZoneRpc.OfferResult receipt) {
+    private void handle(QueuedVersion entry, ZoneRpc.OfferedVersionResult receipt) {
         if (!receipt.problem().isEmpty()) {
             fail(entry, "the other zone cannot store it: " + receipt.problem());
         } else if (receipt.next() < 0) {

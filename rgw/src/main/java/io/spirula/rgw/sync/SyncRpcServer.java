@@ -82,8 +82,8 @@ final class SyncRpcServer {
         serve(ZoneRpc.OFFER, (sender, parcels) -> asPeer(sender).thenCompose(x -> receive(sender, parcels)));
         serve(
                 ZoneRpc.COMPARE,
-                (sender, probe) ->
-                        replica(sender, probe).thenCompose(replica -> BucketComparison.answerCompare(replica, probe)));
+                (sender, probe) -> replica(sender, probe)
+                        .thenCompose(replica -> CrossZoneBucketComparison.answerCompare(replica, probe)));
         serve(
                 ZoneRpc.ITEMS,
                 (sender, probe) -> replica(sender, probe)
@@ -294,10 +294,10 @@ final class SyncRpcServer {
      * Applies the object versions that a peer zone has sent, and returns a result for each. One failure does not affect
      * the others.
      */
-    private CompletableFuture<List<ZoneRpc.OfferResult>> receive(
+    private CompletableFuture<List<ZoneRpc.OfferedVersionResult>> receive(
             CallingZone sender, List<ZoneRpc.OfferedVersion> parcels) {
         Map<ZoneRpc.BucketName, CompletableFuture<Bucket>> buckets = new HashMap<>();
-        ZoneRpc.OfferResult[] receipts = new ZoneRpc.OfferResult[parcels.size()];
+        ZoneRpc.OfferedVersionResult[] receipts = new ZoneRpc.OfferedVersionResult[parcels.size()];
         // Versions of one key are applied in sequence, because only one of several concurrent commits of a row
         // succeeds.
         Map<Bytes, List<Integer>> byKey = new LinkedHashMap<>();
@@ -310,8 +310,8 @@ final class SyncRpcServer {
             return buckets.computeIfAbsent(parcel.bucket(), this::require)
                     .thenCompose(bucket -> merge(bucket, parcel.shipment(), sender))
                     .handle((next, error) -> receipts[i] = error == null
-                            ? new ZoneRpc.OfferResult(next, "")
-                            : new ZoneRpc.OfferResult(0, SyncException.reason(error)));
+                            ? new ZoneRpc.OfferedVersionResult(next, "")
+                            : new ZoneRpc.OfferedVersionResult(0, SyncException.reason(error)));
         };
         return AsyncLoop.each(byKey.values(), PARALLEL, ofKey -> AsyncLoop.each(ofKey, store))
                 .thenApply(x -> List.of(receipts));

@@ -34,16 +34,16 @@ public final class SyncVerifier {
      * @param differences the number of version states that one of the zones lacks
      * @param listed the first of them
      */
-    public record Report(List<String> prefixes, long versions, long differences, List<Difference> listed) {}
+    public record Report(List<String> prefixes, long versions, long differences, List<MissingVersion> listed) {}
 
     /**
      * An object version state that one of two zones lacks: the local zone if {@code here} is set, and otherwise the
      * peer.
      */
-    public record Difference(ReplicatedVersionState item, boolean here) {}
+    public record MissingVersion(ReplicatedVersionState item, boolean here) {}
 
     private static final class Totals {
-        final List<Difference> listed = new ArrayList<>();
+        final List<MissingVersion> listed = new ArrayList<>();
         long versions;
         long differences;
         boolean same = true;
@@ -60,7 +60,7 @@ public final class SyncVerifier {
                         zones.prefixes(bucket, zone, zones.membership().self().id()).stream())
                 .distinct()
                 .toList();
-        BucketComparison comparison = new BucketComparison(zones, bucket, zone, prefixes);
+        CrossZoneBucketComparison comparison = new CrossZoneBucketComparison(zones, bucket, zone, prefixes);
         Totals sum = new Totals();
         return (prefixes.isEmpty() ? CompletableFuture.allOf() : walk(comparison::lackingThere, false, sum))
                 .thenCompose(x -> sum.same ? CompletableFuture.allOf() : walk(comparison::lackingHere, true, sum))
@@ -68,16 +68,18 @@ public final class SyncVerifier {
     }
 
     private static CompletableFuture<Void> walk(
-            Function<ScanPosition, CompletableFuture<BucketComparison.PageResult>> compare, boolean here, Totals sum) {
+            Function<ScanPosition, CompletableFuture<CrossZoneBucketComparison.PageResult>> compare,
+            boolean here,
+            Totals sum) {
         return AsyncLoop.follow(
-                BucketComparison.START,
+                CrossZoneBucketComparison.START,
                 from -> compare.apply(from).thenApply(step -> {
                     sum.same &= step.same();
                     sum.versions += here ? 0 : step.versions();
                     sum.differences += step.lacking().size();
                     step.lacking().stream()
                             .limit(MAX_LISTED - sum.listed.size())
-                            .forEach(item -> sum.listed.add(new Difference(item, here)));
+                            .forEach(item -> sum.listed.add(new MissingVersion(item, here)));
                     return Optional.ofNullable(step.next());
                 }));
     }
@@ -109,13 +111,13 @@ public final class SyncVerifier {
     public CompletableFuture<Boolean> catchUp(Bucket bucket, String zone, Duration pause, Duration timeout) {
         List<String> prefixes =
                 zones.prefixes(bucket, zone, zones.membership().self().id());
-        BucketComparison comparison = new BucketComparison(zones, bucket, zone, prefixes);
+        CrossZoneBucketComparison comparison = new CrossZoneBucketComparison(zones, bucket, zone, prefixes);
         long start = zones.nanoTime();
         if (prefixes.isEmpty()) {
             return completedFuture(true);
         }
         return AsyncLoop.iterate(
-                BucketComparison.START,
+                CrossZoneBucketComparison.START,
                 from -> comparison.lackingHere(from).thenCompose(page -> {
                     if (page.lacking().isEmpty()) {
                         ScanPosition next = page.next();

@@ -8,9 +8,9 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.replica.VersionTransfer;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.ZoneJson;
@@ -48,13 +48,13 @@ record ZoneRpc<Q, A>(String name, Codec<Q> request, Codec<A> response) {
      * Sends object versions with their data to the peer zone. The encoding is binary, because this is most of the
      * traffic.
      */
-    static final ZoneRpc<List<OfferedVersion>, List<OfferResult>> OFFER = new ZoneRpc<>(
+    static final ZoneRpc<List<OfferedVersion>, List<OfferedVersionResult>> OFFER = new ZoneRpc<>(
             "offer",
             Codec.of(OfferedVersion::encodeAll, OfferedVersion::decodeAll),
             Codec.of(
                     (receipts, out) ->
                             out.list(receipts, (r, o) -> o.u64(r.next).string(r.problem)),
-                    in -> in.list(i -> new OfferResult(i.u64(), i.string()))));
+                    in -> in.list(i -> new OfferedVersionResult(i.u64(), i.string()))));
 
     /** Compares a page of a bucket index with the peer zone's, and returns which version states the peer lacks. */
     static final ZoneRpc<BucketPageRequest, CompareResponse> COMPARE =
@@ -96,16 +96,17 @@ record ZoneRpc<Q, A>(String name, Codec<Q> request, Codec<A> response) {
     record HelloResponse(Period period, long nowMs) {}
 
     /** A metadata cell with its value, which is null if the cell is empty. */
-    record CellValue(TableCell cell, @Nullable Bytes value) {}
+    record MetadataCellValue(CellAddress cell, @Nullable Bytes value) {}
 
     /**
      * A conditional metadata change that is forwarded to the master zone.
      *
      * @param wanted the cells whose current values the response must contain
      */
-    record MetadataCommitRequest(Bytes row, List<CellValue> expected, List<CellValue> values, List<TableCell> wanted) {}
+    record MetadataCommitRequest(
+            Bytes row, List<MetadataCellValue> expected, List<MetadataCellValue> values, List<CellAddress> wanted) {}
 
-    record MetadataCommitResponse(boolean held, List<CellValue> values) {}
+    record MetadataCommitResponse(boolean held, List<MetadataCellValue> values) {}
 
     record MetadataPageRequest(ScanPosition from, Bytes digest) {}
 
@@ -174,7 +175,7 @@ record ZoneRpc<Q, A>(String name, Codec<Q> request, Codec<A> response) {
      * @param next the index of the next data piece needed, or {@link BucketReplica#COMPLETE}
      * @param problem the reason why the version was not stored; empty if it was
      */
-    record OfferResult(long next, String problem) {}
+    record OfferedVersionResult(long next, String problem) {}
 
     /**
      * A request to compare or list one page of a bucket index.

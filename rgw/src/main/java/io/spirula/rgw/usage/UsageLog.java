@@ -4,10 +4,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Instant;
@@ -84,11 +84,11 @@ public final class UsageLog {
 
     private CompletableFuture<Void> write(String user, Map<Bytes, SortedMap<String, UsageCounts>> counted) {
         Bytes row = Bytes.of(ROW + user);
-        List<TableCell> cells = new ArrayList<>();
-        counted.keySet().forEach(column -> cells.add(new TableCell(TableSection.LOG, column)));
+        List<CellAddress> cells = new ArrayList<>();
+        counted.keySet().forEach(column -> cells.add(new CellAddress(TableSection.LOG, column)));
         return AsyncLoop.whileTrue(() -> table.read(row, cells).thenCompose(found -> {
-            RowChange change = new RowChange(row);
-            for (TableCell cell : cells) {
+            RowCompareAndSet change = new RowCompareAndSet(row);
+            for (CellAddress cell : cells) {
                 Bytes stored = found.get(cell);
                 SortedMap<String, UsageCounts> sum = stored == null ? new TreeMap<>() : decode(stored);
                 counted.getOrDefault(cell.column(), new TreeMap<>())
@@ -112,7 +112,7 @@ public final class UsageLog {
         return visit(
                 filter,
                 (place, entry) -> table.commit(
-                        new RowChange(place.row()).remove(new TableCell(TableSection.LOG, place.column()))));
+                        new RowCompareAndSet(place.row()).remove(new CellAddress(TableSection.LOG, place.column()))));
     }
 
     private CompletableFuture<Void> visit(

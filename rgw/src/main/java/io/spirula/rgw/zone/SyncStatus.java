@@ -12,7 +12,11 @@ import java.util.SortedMap;
  * @param problems one line for each task that has failed, by the name of the task
  */
 public record SyncStatus(
-        String worker, long writtenMs, long metadataMs, SortedMap<String, String> problems, List<Peer> peers) {
+        String worker,
+        long writtenMs,
+        long metadataMs,
+        SortedMap<String, String> problems,
+        List<PeerZoneSyncStatus> peers) {
     /** The name of the task that copies the master zone's metadata. */
     public static final String METADATA = "copy the master zone's metadata";
 
@@ -26,7 +30,7 @@ public record SyncStatus(
      * @param repaired the number of versions that periodic comparisons, not counting the full sync, have found missing
      *     there since the gateway started
      */
-    public record Peer(
+    public record PeerZoneSyncStatus(
             String zone,
             String problem,
             String periodProblem,

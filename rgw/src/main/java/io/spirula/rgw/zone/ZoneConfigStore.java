@@ -3,10 +3,10 @@ package io.spirula.rgw.zone;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,16 +59,16 @@ public record ZoneConfigStore(Table table) {
     }
 
     public CompletableFuture<Boolean> put(String name, Object document) {
-        return table.commit(new RowChange(ROW).put(cell(name), ZoneJson.write(document)));
+        return table.commit(new RowCompareAndSet(ROW).put(cell(name), ZoneJson.write(document)));
     }
 
     public CompletableFuture<Boolean> remove(String name) {
-        return table.commit(new RowChange(ROW).remove(cell(name)));
+        return table.commit(new RowCompareAndSet(ROW).remove(cell(name)));
     }
 
     /** Replaces a document. Returns false if it is not {@code before} any more. */
     public CompletableFuture<Boolean> replace(String name, @Nullable Bytes before, Object document) {
-        return table.commit(new RowChange(ROW).replace(cell(name), before, ZoneJson.write(document)));
+        return table.commit(new RowCompareAndSet(ROW).replace(cell(name), before, ZoneJson.write(document)));
     }
 
     public CompletableFuture<RealmMembership> membership() {
@@ -94,7 +94,7 @@ public record ZoneConfigStore(Table table) {
         return read(PERIOD).thenCompose(stored -> {
             Period before = period(stored);
             Period after = edit.apply(before);
-            RowChange change = new RowChange(ROW);
+            RowCompareAndSet change = new RowCompareAndSet(ROW);
             before.zones().stream()
                     .filter(zone -> !before.realmId().isEmpty() && after.zone(zone.id()) == null)
                     .forEach(zone -> change.put(cell(REMOVED + zone.id()), ZoneJson.write(zone.name())));
@@ -118,7 +118,7 @@ public record ZoneConfigStore(Table table) {
 
     /** Takes this cluster out of its realm by removing its period, zone identity and sync status. */
     public CompletableFuture<Boolean> leave() {
-        RowChange change = new RowChange(ROW);
+        RowCompareAndSet change = new RowCompareAndSet(ROW);
         List.of(PERIOD, DRAFT, SELF, STATUS, COPIED).forEach(name -> change.remove(cell(name)));
         return table.commit(change);
     }
@@ -133,7 +133,7 @@ public record ZoneConfigStore(Table table) {
     }
 
     /** Returns the cell of a document. */
-    public static TableCell cell(String name) {
-        return new TableCell(TableSection.SETTING, Bytes.of(name));
+    public static CellAddress cell(String name) {
+        return new CellAddress(TableSection.SETTING, Bytes.of(name));
     }
 }

@@ -18,12 +18,12 @@ class ObjectChecksumTest {
         Random random = new Random(3);
         for (int run = 0; run < 50; run++) {
             List<Bytes> pieces = new ArrayList<>();
-            List<ObjectChecksum.Part> parts = new ArrayList<>();
+            List<ObjectChecksum.PartChecksum> parts = new ArrayList<>();
             for (int i = 0; i < run; i++) {
                 byte[] data = new byte[run % 2 == 0 ? 1000 : random.nextInt(3000)];
                 random.nextBytes(data);
                 pieces.add(Bytes.wrap(data));
-                parts.add(new ObjectChecksum.Part(algorithm.of(Bytes.wrap(data)), data.length));
+                parts.add(new ObjectChecksum.PartChecksum(algorithm.of(Bytes.wrap(data)), data.length));
             }
             ObjectChecksum joined = ObjectChecksum.join(algorithm, ChecksumType.FULL_OBJECT, parts);
             assertThat(joined.value()).isEqualTo(algorithm.of(Bytes.concat(pieces)));
@@ -34,7 +34,7 @@ class ObjectChecksumTest {
     @Test
     void compositeChecksumsCoverThoseOfTheParts() {
         Bytes part = ChecksumAlgorithm.SHA256.of(Bytes.of("abc"));
-        ObjectChecksum.Part both = new ObjectChecksum.Part(part, 3);
+        ObjectChecksum.PartChecksum both = new ObjectChecksum.PartChecksum(part, 3);
         ObjectChecksum joined =
                 ObjectChecksum.join(ChecksumAlgorithm.SHA256, ChecksumType.COMPOSITE, List.of(both, both));
         assertThat(joined.value()).isEqualTo(ChecksumAlgorithm.SHA256.of(Bytes.concat(List.of(part, part))));

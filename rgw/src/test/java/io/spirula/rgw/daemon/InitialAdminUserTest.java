@@ -3,7 +3,7 @@ package io.spirula.rgw.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.VirtualReactor;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class InitialAdminUserTest {
     private static final User.AccessKey GIVEN = new User.AccessKey("given", "secret", "", true);
 
-    private final ObjectGateway gateway = ObjectGateway.open(
+    private final GatewayStorageLayer gateway = GatewayStorageLayer.open(
                     new MemoryStore(),
                     new VirtualReactor().clock(),
                     new Random(1),

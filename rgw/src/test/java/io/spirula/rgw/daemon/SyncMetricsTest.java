@@ -6,7 +6,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
@@ -64,7 +64,7 @@ class SyncMetricsTest {
 
     private final Frozen reactor = new Frozen();
     private final ZoneTransport silent = (endpoint, authorization, body, timeout) -> new CompletableFuture<>();
-    private final MultisiteAgent site = ObjectGateway.open(
+    private final MultisiteAgent site = GatewayStorageLayer.open(
                     new MemoryStore(), reactor, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
             .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, silent, SyncLimits.DEFAULT))
             .join();
@@ -87,8 +87,9 @@ class SyncMetricsTest {
                 .with(new Period.Zone("w", "west", List.of()))
                 .withMaster("e");
         SyncBacklog backlog = new SyncBacklog(97_000, 412, 5000, 4_000, 0, List.of(), List.of());
-        SyncStatus.Peer east = new SyncStatus.Peer("e", "no answer", "", "", 0, 0, backlog);
-        SyncStatus.Peer uncounted = new SyncStatus.Peer("north", "", "", "", 0, 0, SyncBacklog.UNKNOWN);
+        SyncStatus.PeerZoneSyncStatus east = new SyncStatus.PeerZoneSyncStatus("e", "no answer", "", "", 0, 0, backlog);
+        SyncStatus.PeerZoneSyncStatus uncounted =
+                new SyncStatus.PeerZoneSyncStatus("north", "", "", "", 0, 0, SyncBacklog.UNKNOWN);
         site.store()
                 .put(ZoneConfigStore.PERIOD, Period.first("r", "earth", "p").with(group))
                 .join();

@@ -3,11 +3,11 @@ package io.spirula.rgw.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.MemoryStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +92,7 @@ class BucketIndexTest {
         }
 
         @Override
-        public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+        public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
             return next().read(row, cells);
         }
 
@@ -102,7 +102,7 @@ class BucketIndexTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> commit(RowChange change) {
+        public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
             return next().commit(change);
         }
 

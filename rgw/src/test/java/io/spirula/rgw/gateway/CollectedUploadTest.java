@@ -86,6 +86,6 @@ class CollectedUploadTest {
                         .blobs("STANDARD")
                         .read(blobs.getFirst(), 1, 0, 1)
                         .join())
-                .hasRootCauseInstanceOf(StoreException.Missing.class);
+                .hasRootCauseInstanceOf(StoreException.TableOrBlobNotFound.class);
     }
 }

@@ -44,7 +44,7 @@ class MultipartUploadsTest {
         return uploads.complete(
                         KEY,
                         upload,
-                        parts -> new MultipartUploads.CompletedObject(List.of(parts.get(1)), "etag", Map.of()),
+                        parts -> new MultipartUploads.ObjectToAssemble(List.of(parts.get(1)), "etag", Map.of()),
                         version -> {
                             Runnable next = once[0];
                             once[0] = () -> {};

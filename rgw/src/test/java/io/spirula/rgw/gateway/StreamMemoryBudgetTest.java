@@ -83,7 +83,7 @@ class StreamMemoryBudgetTest {
     void aBlobOfSmallPiecesIsReadInAnyRange() {
         MemoryStore driver = new MemoryStore();
         StreamMemoryBudget memory = new StreamMemoryBudget(4 << 20);
-        ObjectDataStore store = new ObjectDataStore(
+        ObjectDataContext store = new ObjectDataContext(
                 driver, StorageClassPlacement.NONE, memory, WorkerPool.NONE, new BackgroundTasks(new FixedClock()));
         Bytes data = random(300_000);
 
@@ -105,7 +105,7 @@ class StreamMemoryBudgetTest {
         assertThat(memory.upload(PIECE, 10).pieceBytes()).isEqualTo(PIECE);
     }
 
-    private static BlobWriter writer(ObjectDataStore store, Bytes data, @Nullable StreamEncryptor encryptor) {
+    private static BlobWriter writer(ObjectDataContext store, Bytes data, @Nullable StreamEncryptor encryptor) {
         store.driver().createTable("bucket").join();
         return new BlobWriter(
                 store,
@@ -118,7 +118,7 @@ class StreamMemoryBudgetTest {
     }
 
     private static CompletableFuture<BlobRef> write(
-            ObjectDataStore store, Bytes data, @Nullable StreamEncryptor encryptor) {
+            ObjectDataContext store, Bytes data, @Nullable StreamEncryptor encryptor) {
         return writer(store, data, encryptor)
                 .write(data.size(), 0, written -> CompletableFuture.completedFuture(requireNonNull(written.blob())));
     }
@@ -139,7 +139,7 @@ class StreamMemoryBudgetTest {
     @Test
     void encryptedPartsReleaseTheirMemory() {
         StreamMemoryBudget memory = new StreamMemoryBudget(1 << 20);
-        ObjectDataStore store = new ObjectDataStore(
+        ObjectDataContext store = new ObjectDataContext(
                 new MemoryStore(),
                 StorageClassPlacement.NONE,
                 memory,
@@ -162,7 +162,7 @@ class StreamMemoryBudgetTest {
         Queue<Runnable> tasks = new ArrayDeque<>();
         WorkerPool workers = task -> CompletableFuture.runAsync(task, tasks::add);
         StreamMemoryBudget memory = new StreamMemoryBudget(256 << 20);
-        ObjectDataStore store = new ObjectDataStore(
+        ObjectDataContext store = new ObjectDataContext(
                 new MemoryStore(), StorageClassPlacement.NONE, memory, workers, new BackgroundTasks(new FixedClock()));
         Bytes data = random(6 * PIECE + 1);
         RunningChecksum expected = ChecksumAlgorithm.MD5.start();
@@ -185,7 +185,7 @@ class StreamMemoryBudgetTest {
     @CsvSource({"256, 4", "8, 2", "4, 1"})
     void asManyPiecesAreWrittenAtATimeAsTheMemoryAllows(int limitMiB, int window) {
         SlowStore driver = new SlowStore(new MemoryStore());
-        ObjectDataStore store = new ObjectDataStore(
+        ObjectDataContext store = new ObjectDataContext(
                 driver,
                 StorageClassPlacement.NONE,
                 new StreamMemoryBudget(limitMiB << 20),
@@ -210,7 +210,7 @@ class StreamMemoryBudgetTest {
         SlowStore driver = new SlowStore(new MemoryStore());
         Bytes data = random(5 * PIECE);
         BlobRef blob = write(
-                        new ObjectDataStore(
+                        new ObjectDataContext(
                                 driver,
                                 StorageClassPlacement.NONE,
                                 new StreamMemoryBudget(64 << 20),
@@ -219,7 +219,7 @@ class StreamMemoryBudgetTest {
                         data,
                         null)
                 .join();
-        ObjectDataStore store = new ObjectDataStore(
+        ObjectDataContext store = new ObjectDataContext(
                 driver,
                 StorageClassPlacement.NONE,
                 new StreamMemoryBudget(limitMiB << 20),

@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.gateway.NewObjectMetadata;
+import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
@@ -33,11 +33,12 @@ class NotificationTest {
     private final S3Fixture s3 = new S3Fixture();
     private final List<JsonNode> received = new ArrayList<>();
     private boolean available = true;
-    private final EventQueue queue = newGateway();
+    private final NotificationEventQueue queue = newGateway();
 
     /** Starts to send events like a gateway that has nothing in memory. */
-    private EventQueue newGateway() {
-        EventQueue events = new EventQueue(s3.gateway, (topic, key, document) -> receive(document));
+    private NotificationEventQueue newGateway() {
+        NotificationEventQueue events =
+                new NotificationEventQueue(s3.gateway, (topic, key, document) -> receive(document));
         s3.gateway.observe(events);
         return events;
     }
@@ -142,7 +143,7 @@ class NotificationTest {
         configure("alice", "");
         available = false;
         s3.sendAs("alice", "PUT", "/bkt/a", "data");
-        EventQueue other = newGateway();
+        NotificationEventQueue other = newGateway();
         available = true;
         other.retry().join();
         assertThat(received).as("the first gateway may still be sending").isEmpty();
@@ -290,12 +291,14 @@ class NotificationTest {
         configure("alice", "");
         CompletableFuture<Void> first = new CompletableFuture<>();
         List<Long> depths = new ArrayList<>();
-        s3.gateway.observe(new EventQueue(s3.gateway, (topic, key, document) -> {
+        s3.gateway.observe(new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
             depths.add(StackWalker.getInstance().walk(Stream::count));
             return first;
         }));
         BucketObjects objects = s3.gateway.objects(
-                s3.gateway.buckets().find("", "bkt").join(), new EventCause("", "", "", "ObjectCreated:Put", ""), null);
+                s3.gateway.buckets().find("", "bkt").join(),
+                new NotificationEventCause("", "", "", "ObjectCreated:Put", ""),
+                null);
         NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         for (int i = 0; i < 200; i++) {
             objects.put(Bytes.of("key" + i), draft, ByteSource.EMPTY, version -> {})
@@ -362,7 +365,7 @@ class NotificationTest {
     private void putAll(String bucket, int count) {
         BucketObjects objects = s3.gateway.objects(
                 s3.gateway.buckets().find("", bucket).join(),
-                new EventCause("", "", "", "ObjectCreated:Put", ""),
+                new NotificationEventCause("", "", "", "ObjectCreated:Put", ""),
                 null);
         NewObjectMetadata draft = new NewObjectMetadata(
                 "alice", "STANDARD", 0, Bytes.EMPTY, Map.of("x-amz-meta-m", "x".repeat(8000)), Map::of);
@@ -384,7 +387,7 @@ class NotificationTest {
                 s3.send("GET", "/bkt?notification").body().replace("::events", "::slow"));
         CompletableFuture<Void> answer = new CompletableFuture<>();
         List<Bytes> held = new ArrayList<>();
-        s3.gateway.observe(new EventQueue(
+        s3.gateway.observe(new NotificationEventQueue(
                 s3.gateway,
                 (topic, key, document) ->
                         topic.name().equals("slow") ? answer.thenRun(() -> held.add(document)) : receive(document)));
@@ -398,7 +401,7 @@ class NotificationTest {
     @Test
     void anEventThatIsNeverAcceptedHoldsUpNoOther() {
         configure("alice", "");
-        EventQueue picky = new EventQueue(
+        NotificationEventQueue picky = new NotificationEventQueue(
                 s3.gateway,
                 (topic, key, document) -> document.utf8().contains("\"bad\"")
                         ? CompletableFuture.failedFuture(new IllegalStateException("status 400"))
@@ -418,7 +421,7 @@ class NotificationTest {
         putAll("bkt", 100);
         s3.now = s3.now.plus(Duration.ofMinutes(2));
         available = true;
-        new EventQueue(s3.gateway, (topic, key, document) -> {
+        new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
                     s3.now = s3.now.plusSeconds(9);
                     return receive(document);
                 })
@@ -450,7 +453,7 @@ class NotificationTest {
         configure("alice", "");
         s3.sendAs("bob", "PUT", "/slow", "");
         configureTopics("bob", "slow", 16);
-        s3.gateway.observe(new EventQueue(
+        s3.gateway.observe(new NotificationEventQueue(
                 s3.gateway,
                 (topic, key, document) -> topic.owner().equals("bob") ? new CompletableFuture<>() : receive(document)));
         putAll("slow", 32);
@@ -492,7 +495,7 @@ class NotificationTest {
         }
         available = true;
         s3.now = s3.now.plusSeconds(120);
-        EventQueue slow = new EventQueue(s3.gateway, (topic, key, document) -> {
+        NotificationEventQueue slow = new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
             s3.now = s3.now.plusSeconds(61);
             return receive(document);
         });

@@ -298,7 +298,7 @@ class AdminApiTest {
                                 9_000,
                                 0,
                                 new TreeMap<>(),
-                                List.of(new SyncStatus.Peer("east", "", "", "", 0, 0, backlog))))
+                                List.of(new SyncStatus.PeerZoneSyncStatus("east", "", "", "", 0, 0, backlog))))
                 .join();
         assertThat(send("GET", "/admin/sync").body())
                 .contains(

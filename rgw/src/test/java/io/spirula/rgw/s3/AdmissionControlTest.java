@@ -28,7 +28,7 @@ class AdmissionControlTest {
     private final AdmissionControl admission = new AdmissionControl(reactor, () -> cpuNanos, 512 << 20);
 
     private CompletableFuture<Response> send(
-            String user, Function<AdmissionControl.Ticket, CompletableFuture<Response>> work) {
+            String user, Function<AdmissionControl.AdmittedRequest, CompletableFuture<Response>> work) {
         Request request = new Request("GET", "/b", "", new Headers(), ByteSource.EMPTY, "", false);
         var sender = new AuthenticatedRequest(user, user, null, AuthType.HEADER_V4, request, 0, new Headers());
         return admission.run(user, null, sender, new RequestTarget("", "b", Bytes.EMPTY, null), work);
@@ -179,9 +179,10 @@ class AdmissionControlTest {
 
     @Test
     void theAddressesOfAnIpv6NetworkAreOneSender() {
-        assertThat(RequestMeter.network("2001:db8::1"))
-                .isEqualTo(RequestMeter.network("2001:db8:0:0:1:2:3:4"))
-                .isNotEqualTo(RequestMeter.network("2001:db8:0:1::1"));
-        assertThat(RequestMeter.network("::ffff:192.0.2.1")).isNotEqualTo(RequestMeter.network("::ffff:192.0.2.2"));
+        assertThat(RequestUsageMeter.network("2001:db8::1"))
+                .isEqualTo(RequestUsageMeter.network("2001:db8:0:0:1:2:3:4"))
+                .isNotEqualTo(RequestUsageMeter.network("2001:db8:0:1::1"));
+        assertThat(RequestUsageMeter.network("::ffff:192.0.2.1"))
+                .isNotEqualTo(RequestUsageMeter.network("::ffff:192.0.2.2"));
     }
 }

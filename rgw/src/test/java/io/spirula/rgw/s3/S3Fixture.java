@@ -11,7 +11,7 @@ import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.message.Headers;
@@ -59,7 +59,7 @@ public final class S3Fixture {
             Duration.ofSeconds(30),
             "admin",
             UserDefaults.NONE,
-            TrustedProxy.of(true, "HTTP_X_FORWARDED_FOR"),
+            TrustedProxyHeaders.of(true, "HTTP_X_FORWARDED_FOR"),
             GatewayApi.ALL);
 
     /** The clock's time. Tests may change it. */
@@ -73,7 +73,7 @@ public final class S3Fixture {
     /** The secret keys of access keys. Those that are missing belong to users of {@link #user}. */
     public final Map<String, String> secrets = new HashMap<>();
 
-    public final ObjectGateway gateway;
+    public final GatewayStorageLayer gateway;
     private final S3Service service;
 
     private final Clock clock = new Clock() {
@@ -107,7 +107,7 @@ public final class S3Fixture {
     private S3Fixture(MemoryStore store, int seed, S3ServiceOptions options) {
         this.store = store;
         slow = new SlowStore(store);
-        gateway = ObjectGateway.open(slow, clock, new Random(seed), Duration.ZERO, ENCRYPTION)
+        gateway = GatewayStorageLayer.open(slow, clock, new Random(seed), Duration.ZERO, ENCRYPTION)
                 .join();
         gateway.enableCache();
         service = new S3Service(

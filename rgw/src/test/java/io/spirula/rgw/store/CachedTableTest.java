@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class CachedTableTest {
     private static final Bytes ROW = Bytes.of("buckets");
-    private static final TableCell PHOTOS = new TableCell(TableSection.BUCKET, Bytes.of("photos"));
+    private static final CellAddress PHOTOS = new CellAddress(TableSection.BUCKET, Bytes.of("photos"));
     private static final Bytes OLD = Bytes.of("private");
     private static final Bytes NEW = Bytes.of("public");
 
@@ -35,7 +35,8 @@ class CachedTableTest {
         store.createTable("root").join();
         table.enableCache();
         ofOtherGateway.enableCache();
-        table.commit(new RowChange(ROW).expect(PHOTOS, null).put(PHOTOS, OLD)).join();
+        table.commit(new RowCompareAndSet(ROW).expect(PHOTOS, null).put(PHOTOS, OLD))
+                .join();
     }
 
     private CachedTable table() {
@@ -73,9 +74,9 @@ class CachedTableTest {
         }
 
         @Override
-        public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+        public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
             reads++;
-            Map<TableCell, Bytes> found = table.read(row, cells).join();
+            Map<CellAddress, Bytes> found = table.read(row, cells).join();
             return delay.thenApply(x -> found);
         }
 
@@ -85,7 +86,7 @@ class CachedTableTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> commit(RowChange change) {
+        public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
             return table.commit(change);
         }
 
@@ -118,18 +119,18 @@ class CachedTableTest {
     @Test
     void seesTheChangesOfOtherGateways() {
         read(table);
-        ofOtherGateway.commit(new RowChange(ROW).put(PHOTOS, NEW)).join();
+        ofOtherGateway.commit(new RowCompareAndSet(ROW).put(PHOTOS, NEW)).join();
         assertThat(read(table)).isEqualTo(NEW);
 
-        ofOtherGateway.commit(new RowChange(ROW).remove(PHOTOS)).join();
+        ofOtherGateway.commit(new RowCompareAndSet(ROW).remove(PHOTOS)).join();
         assertThat(read(table)).isEqualTo(Bytes.EMPTY);
     }
 
     @Test
     void doesNotRememberWhatWasReadDuringAChange() {
         delay = new CompletableFuture<>();
-        CompletableFuture<Map<TableCell, Bytes>> reading = table.read(ROW, List.of(PHOTOS));
-        ofOtherGateway.commit(new RowChange(ROW).put(PHOTOS, NEW)).join();
+        CompletableFuture<Map<CellAddress, Bytes>> reading = table.read(ROW, List.of(PHOTOS));
+        ofOtherGateway.commit(new RowCompareAndSet(ROW).put(PHOTOS, NEW)).join();
         delay.complete(true);
 
         assertThat(reading.join()).containsEntry(PHOTOS, OLD);
@@ -139,9 +140,9 @@ class CachedTableTest {
     @Test
     void readsAgainWhatWasNotAsExpected() {
         read(table);
-        store.table("root").commit(new RowChange(ROW).put(PHOTOS, NEW)).join(); // without a notice
+        store.table("root").commit(new RowCompareAndSet(ROW).put(PHOTOS, NEW)).join(); // without a notice
 
-        assertThat(table.commit(new RowChange(ROW).expect(PHOTOS, OLD).remove(PHOTOS))
+        assertThat(table.commit(new RowCompareAndSet(ROW).expect(PHOTOS, OLD).remove(PHOTOS))
                         .join())
                 .isFalse();
         assertThat(read(table)).isEqualTo(NEW);
@@ -150,7 +151,7 @@ class CachedTableTest {
     @Test
     void readsTheStoreWhileNoticesMayBeMissing() {
         read(table);
-        store.table("root").commit(new RowChange(ROW).put(PHOTOS, NEW)).join();
+        store.table("root").commit(new RowCompareAndSet(ROW).put(PHOTOS, NEW)).join();
 
         isCurrent = false;
         assertThat(read(table)).isEqualTo(NEW);

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the gateway's expectations of a storage driver. A test class for a driver extends this one. */
 public abstract class GatewayStoreContract {
-    private static final TableCell CURRENT = new TableCell(TableSection.CURRENT);
-    private static final TableCell BODY = new TableCell(TableSection.BODY);
+    private static final CellAddress CURRENT = new CellAddress(TableSection.CURRENT);
+    private static final CellAddress BODY = new CellAddress(TableSection.BODY);
 
     private GatewayStore store;
     private Table table;
@@ -105,11 +105,12 @@ public abstract class GatewayStoreContract {
         put(Bytes.of(row), CURRENT, Bytes.of(value));
     }
 
-    private void put(Bytes row, TableCell cell, Bytes value) throws Exception {
-        assertThat(get(table.commit(new RowChange(row).put(cell, value)))).isTrue();
+    private void put(Bytes row, CellAddress cell, Bytes value) throws Exception {
+        assertThat(get(table.commit(new RowCompareAndSet(row).put(cell, value))))
+                .isTrue();
     }
 
-    private @Nullable Bytes value(String row, TableCell cell) throws Exception {
+    private @Nullable Bytes value(String row, CellAddress cell) throws Exception {
         return get(table.read(Bytes.of(row), List.of(cell))).get(cell);
     }
 
@@ -137,14 +138,14 @@ public abstract class GatewayStoreContract {
 
     @Test
     void aRowsCellsAreReadTogetherAndMissingOnesAreLeftOut() throws Exception {
-        TableCell version = new TableCell(TableSection.VERSION, Bytes.of("7"));
-        RowChange change = new RowChange(Bytes.of("photo"))
+        CellAddress version = new CellAddress(TableSection.VERSION, Bytes.of("7"));
+        RowCompareAndSet change = new RowCompareAndSet(Bytes.of("photo"))
                 .put(CURRENT, Bytes.of("now"))
                 .put(version, Bytes.of("before"))
                 .put(BODY, Bytes.EMPTY);
         assertThat(get(table.commit(change))).isTrue();
 
-        TableCell absent = new TableCell(TableSection.VERSION, Bytes.of("8"));
+        CellAddress absent = new CellAddress(TableSection.VERSION, Bytes.of("8"));
         assertThat(get(table.read(Bytes.of("photo"), List.of(CURRENT, absent, version, BODY))))
                 .isEqualTo(Map.of(CURRENT, Bytes.of("now"), version, Bytes.of("before"), BODY, Bytes.EMPTY));
         assertThat(get(table.read(Bytes.of("phot"), List.of(CURRENT)))).isEmpty();
@@ -156,10 +157,10 @@ public abstract class GatewayStoreContract {
         put("a", "1");
         put(Bytes.of("a"), BODY, Bytes.of("body"));
 
-        assertThat(get(table.commit(new RowChange(Bytes.of("a"))
+        assertThat(get(table.commit(new RowCompareAndSet(Bytes.of("a"))
                         .put(CURRENT, Bytes.of("2"))
                         .remove(BODY)
-                        .remove(new TableCell(TableSection.UPLOAD)))))
+                        .remove(new CellAddress(TableSection.UPLOAD)))))
                 .isTrue();
 
         assertThat(value("a", CURRENT)).isEqualTo(Bytes.of("2"));
@@ -181,12 +182,12 @@ public abstract class GatewayStoreContract {
         Collections.shuffle(shuffled, new Random(1));
         for (String place : shuffled) {
             String[] parts = place.split("/", -1);
-            put(hex(parts[0]), new TableCell(TableSection.VERSION, hex(parts[1])), Bytes.of(place));
+            put(hex(parts[0]), new CellAddress(TableSection.VERSION, hex(parts[1])), Bytes.of(place));
         }
         // Neighbours of the section must not appear in it.
         for (TableSection section : List.of(TableSection.UPLOAD, TableSection.CURRENT, TableSection.BODY)) {
-            put(Bytes.EMPTY, new TableCell(section), Bytes.of("another section"));
-            put(hex("ffff"), new TableCell(section, hex("ffff")), Bytes.of("another section"));
+            put(Bytes.EMPTY, new CellAddress(section), Bytes.of("another section"));
+            put(hex("ffff"), new CellAddress(section, hex("ffff")), Bytes.of("another section"));
         }
 
         for (int max : new int[] {1000, 1, 7}) {
@@ -209,7 +210,7 @@ public abstract class GatewayStoreContract {
     void aScanBeginsAtAPlaceThatNeedNotExist() throws Exception {
         for (String row : List.of("b", "d", "f")) {
             for (String column : List.of("2", "4")) {
-                put(Bytes.of(row), new TableCell(TableSection.PART, Bytes.of(column)), Bytes.of("part"));
+                put(Bytes.of(row), new CellAddress(TableSection.PART, Bytes.of(column)), Bytes.of("part"));
             }
         }
 
@@ -277,12 +278,14 @@ public abstract class GatewayStoreContract {
         put("a", "1");
         Bytes row = Bytes.of("a");
 
-        assertThat(get(table.commit(new RowChange(row).expect(CURRENT, null).put(CURRENT, Bytes.of("2")))))
-                .isFalse();
         assertThat(get(table.commit(
-                        new RowChange(row).expect(CURRENT, Bytes.of("12")).put(CURRENT, Bytes.of("2")))))
+                        new RowCompareAndSet(row).expect(CURRENT, null).put(CURRENT, Bytes.of("2")))))
                 .isFalse();
-        assertThat(get(table.commit(new RowChange(row)
+        assertThat(get(table.commit(new RowCompareAndSet(row)
+                        .expect(CURRENT, Bytes.of("12"))
+                        .put(CURRENT, Bytes.of("2")))))
+                .isFalse();
+        assertThat(get(table.commit(new RowCompareAndSet(row)
                         .expect(CURRENT, Bytes.of("1"))
                         .expect(BODY, Bytes.EMPTY)
                         .put(CURRENT, Bytes.of("2"))
@@ -292,7 +295,7 @@ public abstract class GatewayStoreContract {
         assertThat(value("a", CURRENT)).isEqualTo(Bytes.of("1"));
         assertThat(get(table.counters()).getOrDefault("objects", 0L)).isZero();
 
-        assertThat(get(table.commit(new RowChange(row)
+        assertThat(get(table.commit(new RowCompareAndSet(row)
                         .expect(CURRENT, Bytes.of("1"))
                         .expect(BODY, null)
                         .put(BODY, Bytes.of("2"))
@@ -311,7 +314,7 @@ public abstract class GatewayStoreContract {
             Bytes before = get(table.read(row, List.of(CURRENT))).get(CURRENT);
             List<CompletableFuture<Boolean>> attempts = new ArrayList<>();
             for (int i = 0; i < 16; i++) {
-                attempts.add(table.commit(new RowChange(row)
+                attempts.add(table.commit(new RowCompareAndSet(row)
                         .expect(CURRENT, before)
                         .put(CURRENT, Bytes.of(round + "." + i))
                         .add("wins", 1)));
@@ -335,9 +338,9 @@ public abstract class GatewayStoreContract {
         for (int i = 0; i < 100; i++) {
             Bytes value = Bytes.of("change " + i);
             CompletableFuture<Boolean> change =
-                    table.commit(new RowChange(row).put(CURRENT, value).put(BODY, value));
+                    table.commit(new RowCompareAndSet(row).put(CURRENT, value).put(BODY, value));
             do {
-                Map<TableCell, Bytes> read = get(table.read(row, List.of(CURRENT, BODY)));
+                Map<CellAddress, Bytes> read = get(table.read(row, List.of(CURRENT, BODY)));
                 assertThat(read.get(CURRENT)).isEqualTo(read.get(BODY));
             } while (!change.isDone());
             assertThat(get(change)).isTrue();
@@ -349,7 +352,7 @@ public abstract class GatewayStoreContract {
         get(store.createTable("bucket.2"));
         List<CompletableFuture<Boolean>> changes = new ArrayList<>();
         for (int i = 1; i <= 100; i++) {
-            changes.add(table.commit(new RowChange(Bytes.of("row" + i % 10))
+            changes.add(table.commit(new RowCompareAndSet(Bytes.of("row" + i % 10))
                     .add("objects", i % 2 == 0 ? 2 : -1)
                     .add("bytes", (long) i << 40)));
         }
@@ -367,12 +370,12 @@ public abstract class GatewayStoreContract {
         put("a", "1");
         Table other = store.table("bucket.10");
         assertThatThrownBy(() -> get(other.read(Bytes.of("a"), List.of(CURRENT))))
-                .isInstanceOf(StoreException.Missing.class);
+                .isInstanceOf(StoreException.TableOrBlobNotFound.class);
         assertThatThrownBy(() -> get(other.scan(TableSection.CURRENT, Bytes.EMPTY, Bytes.EMPTY, 1)))
-                .isInstanceOf(StoreException.Missing.class);
-        assertThatThrownBy(() -> get(other.commit(new RowChange(Bytes.of("a")).put(CURRENT, Bytes.EMPTY))))
-                .isInstanceOf(StoreException.Missing.class);
-        assertThatThrownBy(() -> get(other.counters())).isInstanceOf(StoreException.Missing.class);
+                .isInstanceOf(StoreException.TableOrBlobNotFound.class);
+        assertThatThrownBy(() -> get(other.commit(new RowCompareAndSet(Bytes.of("a")).put(CURRENT, Bytes.EMPTY))))
+                .isInstanceOf(StoreException.TableOrBlobNotFound.class);
+        assertThatThrownBy(() -> get(other.counters())).isInstanceOf(StoreException.TableOrBlobNotFound.class);
 
         get(store.createTable("bucket.10"));
         assertThat(get(other.read(Bytes.of("a"), List.of(CURRENT)))).isEmpty();
@@ -383,15 +386,16 @@ public abstract class GatewayStoreContract {
 
     @Test
     void aTableThatIsCreatedAgainKeepsItsEntriesAndADroppedOneLosesThem() throws Exception {
-        assertThat(get(table.commit(
-                        new RowChange(Bytes.of("a")).put(CURRENT, Bytes.of("1")).add("objects", 1))))
+        assertThat(get(table.commit(new RowCompareAndSet(Bytes.of("a"))
+                        .put(CURRENT, Bytes.of("1"))
+                        .add("objects", 1))))
                 .isTrue();
         get(store.createTable("bucket.1"));
         assertThat(value("a", CURRENT)).isEqualTo(Bytes.of("1"));
 
         get(store.dropTable("bucket.1"));
         get(store.dropTable("bucket.1"));
-        assertThatThrownBy(() -> value("a", CURRENT)).isInstanceOf(StoreException.Missing.class);
+        assertThatThrownBy(() -> value("a", CURRENT)).isInstanceOf(StoreException.TableOrBlobNotFound.class);
 
         get(store.createTable("bucket.1"));
         assertThat(value("a", CURRENT)).isNull();
@@ -429,8 +433,10 @@ public abstract class GatewayStoreContract {
         }
         assertThat(get(blobs.read("blob-1", 2, 900, piece - 900))).isEqualTo(data.slice(2 * piece + 900, 100));
         assertThat(get(blobs.read("blob-1", 2, 1000, 10))).isEqualTo(Bytes.EMPTY);
-        assertThatThrownBy(() -> get(blobs.read("blob-1", 3, 0, 10))).isInstanceOf(StoreException.Missing.class);
-        assertThatThrownBy(() -> get(blobs.read("blob-2", 0, 0, 10))).isInstanceOf(StoreException.Missing.class);
+        assertThatThrownBy(() -> get(blobs.read("blob-1", 3, 0, 10)))
+                .isInstanceOf(StoreException.TableOrBlobNotFound.class);
+        assertThatThrownBy(() -> get(blobs.read("blob-2", 0, 0, 10)))
+                .isInstanceOf(StoreException.TableOrBlobNotFound.class);
     }
 
     @Test
@@ -459,14 +465,15 @@ public abstract class GatewayStoreContract {
         for (long index = 0; index < 2; index++) {
             long removed = index;
             assertThatThrownBy(() -> get(blobs.read("blob", removed, 0, 10)))
-                    .isInstanceOf(StoreException.Missing.class);
+                    .isInstanceOf(StoreException.TableOrBlobNotFound.class);
         }
         assertThat(get(blobs.read("blob", 2, 0, 10))).isEqualTo(random(10, 2));
 
         get(blobs.remove("blob", 3));
         get(blobs.remove("blob", 3));
         get(blobs.remove("never-written", 1));
-        assertThatThrownBy(() -> get(blobs.read("blob", 2, 0, 10))).isInstanceOf(StoreException.Missing.class);
+        assertThatThrownBy(() -> get(blobs.read("blob", 2, 0, 10)))
+                .isInstanceOf(StoreException.TableOrBlobNotFound.class);
     }
 
     @Test
@@ -485,8 +492,9 @@ public abstract class GatewayStoreContract {
 
     @Test
     void everythingIsThereAfterTheStoreWasReopened() throws Exception {
-        assertThat(get(table.commit(
-                        new RowChange(Bytes.of("a")).put(CURRENT, Bytes.of("1")).add("objects", 3))))
+        assertThat(get(table.commit(new RowCompareAndSet(Bytes.of("a"))
+                        .put(CURRENT, Bytes.of("1"))
+                        .add("objects", 3))))
                 .isTrue();
         get(store.createTable("dropped"));
         get(store.dropTable("dropped"));
@@ -496,9 +504,10 @@ public abstract class GatewayStoreContract {
 
         assertThat(value("a", CURRENT)).isEqualTo(Bytes.of("1"));
         assertThat(get(table.counters())).isEqualTo(Map.of("objects", 3L));
-        assertThatThrownBy(() -> get(store.table("dropped").counters())).isInstanceOf(StoreException.Missing.class);
+        assertThatThrownBy(() -> get(store.table("dropped").counters()))
+                .isInstanceOf(StoreException.TableOrBlobNotFound.class);
         assertThat(get(blobs.read("blob", 0, 0, 100_000))).isEqualTo(random(100_000, 1));
-        assertThat(get(table.commit(new RowChange(Bytes.of("a")).add("objects", -1))))
+        assertThat(get(table.commit(new RowCompareAndSet(Bytes.of("a")).add("objects", -1))))
                 .isTrue();
         assertThat(get(table.counters())).isEqualTo(Map.of("objects", 2L));
     }
@@ -524,13 +533,14 @@ public abstract class GatewayStoreContract {
         assertThat(get(table.seal(TableSection.CURRENT))).isFalse();
         put("kept", "other value");
         put(Bytes.of("kept"), BODY, Bytes.of("body"));
-        assertThat(get(table.commit(new RowChange(Bytes.of("kept")).remove(CURRENT))))
+        assertThat(get(table.commit(new RowCompareAndSet(Bytes.of("kept")).remove(CURRENT))))
                 .isTrue();
 
         assertThat(get(table.seal(TableSection.CURRENT))).isTrue();
         assertThatThrownBy(() -> put("late", "value")).isInstanceOf(StoreException.TableSealed.class);
         assertThat(value("kept", BODY)).isEqualTo(Bytes.of("body"));
-        assertThat(get(table.commit(new RowChange(Bytes.of("kept")).remove(BODY).add("objects", -1))))
+        assertThat(get(table.commit(
+                        new RowCompareAndSet(Bytes.of("kept")).remove(BODY).add("objects", -1))))
                 .isTrue();
         assertThat(get(table.counters())).containsEntry("objects", -1L);
         assertThat(get(table.seal(TableSection.CURRENT))).isTrue();
@@ -543,7 +553,7 @@ public abstract class GatewayStoreContract {
     @Test
     void aChangeBeforeASealIsSeenByIt() throws Exception {
         CompletableFuture<Boolean> change =
-                table.commit(new RowChange(Bytes.of("new")).put(CURRENT, Bytes.of("value")));
+                table.commit(new RowCompareAndSet(Bytes.of("new")).put(CURRENT, Bytes.of("value")));
         CompletableFuture<Boolean> seal = table.seal(TableSection.CURRENT);
         boolean isSealed = get(seal);
         if (isSealed) {
@@ -557,8 +567,8 @@ public abstract class GatewayStoreContract {
     @Test
     void aScanCanEndWithARow() throws Exception {
         for (String row : List.of("61", "62", "6200", "63")) {
-            put(hex(row), new TableCell(TableSection.VERSION, hex("01")), Bytes.EMPTY);
-            put(hex(row), new TableCell(TableSection.VERSION, hex("02")), Bytes.EMPTY);
+            put(hex(row), new CellAddress(TableSection.VERSION, hex("01")), Bytes.EMPTY);
+            put(hex(row), new CellAddress(TableSection.VERSION, hex("02")), Bytes.EMPTY);
         }
         Page page = get(table.scanUpTo(TableSection.VERSION, hex("61"), hex("02"), hex("62"), 10));
         assertThat(places(page.entries())).containsExactly("61/02", "62/01", "62/02");

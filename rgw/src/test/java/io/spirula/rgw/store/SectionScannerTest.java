@@ -17,8 +17,8 @@ class SectionScannerTest {
         store.createTable("t").join();
         Table table = store.table("t");
         for (int i = 0; i < 10; i++) {
-            table.commit(new RowChange(Bytes.of("row" + i))
-                            .put(new TableCell(TableSection.CURRENT), Bytes.zeros(1 << 20)))
+            table.commit(new RowCompareAndSet(Bytes.of("row" + i))
+                            .put(new CellAddress(TableSection.CURRENT), Bytes.zeros(1 << 20)))
                     .join();
         }
         UserThrottle slicing = new UserThrottle() {

@@ -105,7 +105,7 @@ public final class SlowStore implements GatewayStore {
         Table table = store.table(name);
         return new Table() {
             @Override
-            public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+            public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
                 return failsReads.test(row)
                         ? CompletableFuture.failedFuture(new StoreException("no reply"))
                         : call(holdsReads.test(row), () -> table.read(row, cells));
@@ -123,7 +123,7 @@ public final class SlowStore implements GatewayStore {
             }
 
             @Override
-            public CompletableFuture<Boolean> commit(RowChange change) {
+            public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
                 return call(holdsChanges, () -> table.commit(change));
             }
 

@@ -101,7 +101,7 @@ class AsyncStyleTest {
                         "ResponseKeepAlive",
                         "AsyncLoop",
                         "RowUpdateQueues",
-                        "ShardWriter",
+                        "ShardWriteBatcher",
                         "FairScheduler",
                         // These release memory or a timer when a request's future has ended.
                         "AdmissionControl",
@@ -110,7 +110,7 @@ class AsyncStyleTest {
                         "BlobWriter",
                         // These keep a failure for the status of the sync, and it is counted from there.
                         "SyncOutbox",
-                        "SyncTasks");
+                        "SyncTaskRunner");
     }
 
     @ParameterizedTest

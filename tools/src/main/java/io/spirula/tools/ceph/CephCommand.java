@@ -159,7 +159,7 @@ public final class CephCommand {
         try {
             return RadosInternals.connect(options.config);
         } catch (ConfigException e) {
-            CommandSearch.suggestion(BuiltInCommands.ALL, options.words).ifPresent(err::println);
+            TypedCommandResolver.suggestion(BuiltInCommands.ALL, options.words).ifPresent(err::println);
             throw e;
         } catch (RadosException e) {
             String known = switch (e.errno()) {
@@ -180,7 +180,7 @@ public final class CephCommand {
             if (words.isEmpty()) {
                 return CephHelp.extended(commands, words, out);
             }
-            CommandSearch.@Nullable MatchedCommand found = new CommandSearch(commands, err).find(words);
+            TypedCommandResolver.@Nullable MatchedCommand found = new TypedCommandResolver(commands, err).find(words);
             if (found == null) {
                 throw new CommandFailed(Errno.EINVAL, "admin_socket: invalid command");
             }
@@ -274,7 +274,7 @@ public final class CephCommand {
     private CommandResult execute(
             CommandRouter link, CommandTarget target, List<CommandSignature> commands, List<String> words)
             throws IOException {
-        CommandSearch.@Nullable MatchedCommand found = new CommandSearch(commands, err).find(words);
+        TypedCommandResolver.@Nullable MatchedCommand found = new TypedCommandResolver(commands, err).find(words);
         if (found == null) {
             return new CommandResult(-Errno.EINVAL, "invalid command", Bytes.EMPTY);
         }

@@ -45,7 +45,7 @@ final class CommandHelp {
         List<CommandSignature> commands = cluster.ask((rados, config) ->
                         CephCommand.descriptions(new CommandRouter(rados, config), CommandTarget.MONITORS))
                 .orElseGet(() -> BuiltInCommands.ALL);
-        Optional<String> suggestion = CommandSearch.suggestion(commands, words);
+        Optional<String> suggestion = TypedCommandResolver.suggestion(commands, words);
         if (suggestion.isPresent()) {
             throw new CommandFailed(Errno.EINVAL, suggestion.get());
         }

@@ -2,7 +2,7 @@ package io.spirula.tools.ceph;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
@@ -44,8 +44,8 @@ record CommandRouter(Rados rados, Config config) {
     private CommandResult tell(CommandTarget target, String json, Bytes input) {
         try (MdsClient client = MdsClient.connect(config, FsMap.NONE)) {
             MdsInfo daemon = FsLookup.daemon(client.map(), target.id());
-            Outcome outcome = daemon == null
-                    ? Outcome.refused(Errno.ENOENT, "there is no " + target)
+            CommandHandlerResult outcome = daemon == null
+                    ? CommandHandlerResult.refused(Errno.ENOENT, "there is no " + target)
                     : client.tell(daemon, json, input);
             return new CommandResult(outcome.result(), outcome.text(), outcome.output());
         } catch (CommandException r) {

@@ -116,7 +116,7 @@ final class RbdLockCommands {
      * @param watcher the client's watch on the image header; null if the watch has expired, which means that the client
      *     is gone
      */
-    private record ImageUser(
+    private record WatcherOrLockHolder(
             boolean holdsLock, @Nullable Watcher watcher, EntityId name, EntityAddr address, boolean answers) {
         String describe() {
             String state = answers
@@ -129,22 +129,22 @@ final class RbdLockCommands {
         }
     }
 
-    private List<ImageUser> clients() {
+    private List<WatcherOrLockHolder> clients() {
         LockInfo lock = io.lockInfo(header, LOCK);
         List<Watcher> watchers = io.listWatchers(header);
         Bytes payload = new Encoder().struct(6, 1, o -> o.u32(HEADER_UPDATE)).toBytes();
         NotifyReplies replies = watchers.isEmpty() ? NotifyReplies.NONE : io.notify(header, payload, NOTIFY_TIMEOUT);
-        List<ImageUser> all = new ArrayList<>();
+        List<WatcherOrLockHolder> all = new ArrayList<>();
         lock.lockers().forEach((id, locker) -> {
             Watcher watch = watchers.stream()
                     .filter(w -> w.client().equals(id.client()))
                     .findFirst()
                     .orElse(null);
-            all.add(new ImageUser(true, watch, id.client(), locker.address(), answers(replies, watch)));
+            all.add(new WatcherOrLockHolder(true, watch, id.client(), locker.address(), answers(replies, watch)));
         });
         for (Watcher watch : watchers) {
             if (lock.lockers().keySet().stream().noneMatch(id -> id.client().equals(watch.client()))) {
-                all.add(new ImageUser(false, watch, watch.client(), watch.addr(), answers(replies, watch)));
+                all.add(new WatcherOrLockHolder(false, watch, watch.client(), watch.addr(), answers(replies, watch)));
             }
         }
         return all;
@@ -157,21 +157,21 @@ final class RbdLockCommands {
     }
 
     private void show(boolean json) {
-        List<ImageUser> all = clients();
+        List<WatcherOrLockHolder> all = clients();
         if (json) {
             Json answer = Json.object().put("image", image).put("clients", Json.list(all, RbdLockCommands::describe));
             out.println(Json.render(answer, "json").utf8());
             return;
         }
-        for (ImageUser client : all) {
+        for (WatcherOrLockHolder client : all) {
             out.println(client.describe() + (client.holdsLock ? " holds " + image : " has " + image + " open"));
         }
-        if (all.stream().noneMatch(ImageUser::holdsLock)) {
+        if (all.stream().noneMatch(WatcherOrLockHolder::holdsLock)) {
             out.println("nobody holds the lock of " + image);
         }
     }
 
-    private static Json describe(ImageUser client) {
+    private static Json describe(WatcherOrLockHolder client) {
         Json json = Json.object()
                 .put("client", client.name)
                 .put("address", client.address)

@@ -1,6 +1,6 @@
 package io.spirula.tools.cli;
 
-import io.spirula.common.admin.CephRelease;
+import io.spirula.common.admin.ReportedCephVersion;
 
 /** The version of Spirula, which the build copies from the pom. */
 public final class ProgramVersion {
@@ -16,7 +16,8 @@ public final class ProgramVersion {
      * in the place of the commit hash.
      */
     public static String cephLine() {
-        return "ceph version " + CephRelease.VERSION + " (spirula-" + number() + ") " + CephRelease.NAME + " (stable)";
+        return "ceph version " + ReportedCephVersion.VERSION + " (spirula-" + number() + ") " + ReportedCephVersion.NAME
+                + " (stable)";
     }
 
     private static String number() {

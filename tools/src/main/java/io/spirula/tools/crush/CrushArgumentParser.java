@@ -1,7 +1,7 @@
 package io.spirula.tools.crush;
 
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.CommandLine;
+import io.spirula.tools.CommandLineReader;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.function.Function;
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * underscores in options are equivalent. Ceph: src/common/ceph_argparse.cc.
  */
 final class CrushArgumentParser {
-    private final CommandLine line;
+    private final CommandLineReader line;
 
     /**
      * The error messages about invalid numeric option values so far. As in Ceph's crushtool, they fail the command only
@@ -23,7 +23,7 @@ final class CrushArgumentParser {
     private final StringBuilder complaints = new StringBuilder();
 
     CrushArgumentParser(String[] args) {
-        line = new CommandLine(List.of(args), option -> new CommandFailed(missingValue(option)));
+        line = new CommandLineReader(List.of(args), option -> new CommandFailed(missingValue(option)));
     }
 
     /**

@@ -3,7 +3,7 @@ package io.spirula.tools.crush;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushMapper;
-import io.spirula.crush.CrushWorkspace;
+import io.spirula.crush.CrushRuleExecutor;
 import io.spirula.crush.Rule;
 import io.spirula.crush.RuleStep;
 import io.spirula.crush.hash.CrushHash;
@@ -31,7 +31,7 @@ final class CrushTester {
     private final PrintStream out;
     private final PrintStream err;
     private final CrushMapper mapper;
-    private final CrushWorkspace workspace;
+    private final CrushRuleExecutor workspace;
     private final int minX;
     private final int maxX;
     private final int minRule;
@@ -210,7 +210,7 @@ final class CrushTester {
         return length;
     }
 
-    private int run(CrushMapper mapper, CrushWorkspace workspace, int rule, int x, int size) {
+    private int run(CrushMapper mapper, CrushRuleExecutor workspace, int rule, int x, int size) {
         if (result.length < size) {
             result = new int[size];
         }
@@ -258,7 +258,7 @@ final class CrushTester {
 
     boolean compare(CrushMap other) {
         CrushMapper otherMapper = new CrushMapper(other);
-        CrushWorkspace otherWorkspace = otherMapper.newWorkspace();
+        CrushRuleExecutor otherWorkspace = otherMapper.newWorkspace();
         List<Integer> changedRules = new ArrayList<>();
         forEachRule((number, rule, minSize, maxSize) -> {
             int different = 0;

@@ -1,7 +1,7 @@
 package io.spirula.tools.crush;
 
 import io.spirula.common.json.JsonFormatter;
-import io.spirula.common.maps.CrushDumpSink;
+import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.CrushTreeTable;
 import io.spirula.crush.AbstractCrushMap;
 import io.spirula.crush.ChooseArgs;
@@ -251,7 +251,7 @@ public final class CrushTool {
     private void display() throws IOException {
         if (options.location >= 0) {
             TreeMap<String, String> location = new TreeMap<>();
-            for (AbstractCrushMap.Location step : map.fullLocation(options.location)) {
+            for (AbstractCrushMap.AncestorBucket step : map.fullLocation(options.location)) {
                 location.putIfAbsent(step.type(), step.name());
             }
             location.forEach((type, name) -> out.println(type + "\t" + name));
@@ -265,7 +265,7 @@ public final class CrushTool {
         }
         if (options.dump) {
             JsonFormatter json = options.format.equals("json") ? JsonFormatter.compact() : JsonFormatter.pretty();
-            json.object("crush_map", new CrushDump(map, new CrushDumpSink(json))::all);
+            json.object("crush_map", new CrushDump(map, new CrushDumpFormatterAdapter(json))::all);
             out.print(json + "\n");
         }
         if (options.decompile) {
@@ -312,7 +312,7 @@ public final class CrushTool {
     }
 
     private void check() {
-        MapCheck check = new MapCheck(map);
+        CrushMapCheck check = new CrushMapCheck(map);
         out.print(check.overlappingRules());
         if (options.maxId >= 0) {
             String complaint = check.names(options.maxId);

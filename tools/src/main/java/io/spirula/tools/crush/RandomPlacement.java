@@ -67,7 +67,7 @@ final class RandomPlacement {
         Set<String> seen = new HashSet<>();
         for (int device : trial) {
             Map<String, String> location = new HashMap<>();
-            for (AbstractCrushMap.Location step : map.fullLocation(device)) {
+            for (AbstractCrushMap.AncestorBucket step : map.fullLocation(device)) {
                 location.put(step.type(), step.name());
             }
             for (String type : types) {

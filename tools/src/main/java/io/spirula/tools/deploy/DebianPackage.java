@@ -21,7 +21,7 @@ record DebianPackage(Path file, String version, List<Integer> formats) {
         if (!Files.isRegularFile(file)) {
             throw new DeployException("there is no file " + file);
         }
-        Host.Result fields =
+        Host.ScriptResult fields =
                 local.run(HostScript.DESCRIBE_PACKAGE.with(file.toAbsolutePath().toString()));
         if (!fields.isOk() || !fields.out().matches("spirula \\S+( [0-9]{1,9})*")) {
             throw new DeployException(

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param hosts returns the host at an address
  * @param pause waits for one second
  */
-record Deployment(CommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
+record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
     private static final String KEY = "spirula/host/";
     private static final String UNFINISHED = "spirula/upgrading/";
     private static final long REPORT_SECONDS = 15;
@@ -80,7 +80,7 @@ record Deployment(CommandClient cluster, Function<String, Host> hosts, PrintStre
      */
     String run(Host host, String name, String title, String script) {
         out.println(name + ": " + title);
-        Host.Result result = host.run(script);
+        Host.ScriptResult result = host.run(script);
         if (result.isUnreachable()) {
             throw new DeployException(
                     name + " does not answer ssh: " + result.error() + "\nRun the same command again when it does.");
@@ -96,7 +96,7 @@ record Deployment(CommandClient cluster, Function<String, Host> hosts, PrintStre
     void refreshConfigurations() {
         String conf = minimalConf();
         inventory().forEach((name, address) -> {
-            Host.Result result = hosts.apply(address).run(HostScript.WRITE_CONF.with(conf));
+            Host.ScriptResult result = hosts.apply(address).run(HostScript.WRITE_CONF.with(conf));
             if (!result.isOk()) {
                 out.println(name + ": the new monitor addresses are not in its /etc/ceph/ceph.conf: " + result.error());
             }

@@ -5,10 +5,10 @@ import java.nio.file.Path;
 /** A host on which commands run as root. */
 interface Host {
     /** Runs a shell script, and returns its exit code and output when it has ended. */
-    Result run(String script);
+    ScriptResult run(String script);
 
     /** Copies a local file to the host. */
-    Result copy(Path file, String target);
+    ScriptResult copy(Path file, String target);
 
     /**
      * The result of a script.
@@ -17,7 +17,7 @@ interface Host {
      * @param out the standard output, without white space at the end
      * @param error the standard error, without white space at the end
      */
-    record Result(int code, String out, String error) {
+    record ScriptResult(int code, String out, String error) {
         /** The code with which ssh ends if there is no connection. */
         static final int UNREACHABLE = 255;
 

@@ -84,7 +84,7 @@ record HostCommands(Deployment deployment) {
      * @throws DeployException if the host is unreachable, or its name or the address is unusable for daemons
      */
     private String probe(Host host, String address) {
-        Host.Result result = host.run(HostScript.PROBE_HOST.with());
+        Host.ScriptResult result = host.run(HostScript.PROBE_HOST.with());
         if (result.isUnreachable()) {
             throw new DeployException("root@" + address + " does not answer ssh: " + result.error()
                     + "\nAdd this host's key to /root/.ssh/authorized_keys there, and connect once with ssh.");

@@ -30,7 +30,7 @@ final class HostDiagnosis {
      * The period in which a diagnostic script ran on a remote host, in seconds since 1970 by the local clock. The
      * remote host's clock is compared with it to detect skew.
      */
-    record TimeInterval(double start, double end) {
+    record ScriptRunInterval(double start, double end) {
         /**
          * Returns by how many seconds a remote clock is at least ahead of the local one; negative if it is behind.
          * Returns 0 if the remote reading {@code clock} lies within this interval.
@@ -46,11 +46,11 @@ final class HostDiagnosis {
      * @param facts the output of {@link HostScript#COLLECT_FACTS}
      * @param span the time during which the script ran
      */
-    static List<Finding> findings(String facts, TimeInterval span) {
+    static List<Finding> findings(String facts, ScriptRunInterval span) {
         return new HostDiagnosis().examine(facts, span);
     }
 
-    private List<Finding> examine(String facts, TimeInterval span) {
+    private List<Finding> examine(String facts, ScriptRunInterval span) {
         long memory = 0;
         long daemons = 0;
         StringBuilder conf = new StringBuilder();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Sends commands through librados to the cluster that a ceph.conf names. Connects at the first command, and again after
  * an error.
  */
-final class RadosCommandClient implements CommandClient, AutoCloseable {
+final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
     private static final ObjectMapper JSON = Jackson.mapper();
 
     /** The commands that the manager handles, and not the monitors. */

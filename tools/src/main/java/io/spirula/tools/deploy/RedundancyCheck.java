@@ -15,7 +15,7 @@ final class RedundancyCheck {
     /**
      * Returns why no daemon may be stopped now, or null. OSDs that are out do not count: their data is on other OSDs.
      */
-    static @Nullable String problem(CommandClient cluster) {
+    static @Nullable String problem(ClusterCommandClient cluster) {
         JsonNode status = cluster.run("status");
         JsonNode map = cluster.run("osd dump");
         List<String> problems = new ArrayList<>();

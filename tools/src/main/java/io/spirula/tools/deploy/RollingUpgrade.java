@@ -65,7 +65,7 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
      * @throws DeployException if the host is unreachable, or the new package cannot open one of its stores
      */
     private InstalledPackage installation(String name, DebianPackage release) {
-        Host.Result result = deployment.host(name).run(HostScript.DESCRIBE_INSTALLATION.with());
+        Host.ScriptResult result = deployment.host(name).run(HostScript.DESCRIBE_INSTALLATION.with());
         if (!result.isOk()) {
             throw new DeployException(name + " does not answer or has no working package, so nothing was changed now: "
                     + result.error() + "\nRepair the host, or remove it with 'spirula remove-host " + name
@@ -85,7 +85,7 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
     private void install(String name, DebianPackage release) {
         Host host = deployment.host(name);
         // The slow copy comes before the health check, which must be recent when the daemons stop.
-        Host.Result copied = host.copy(release.file(), PACKAGE_COPY);
+        Host.ScriptResult copied = host.copy(release.file(), PACKAGE_COPY);
         if (!copied.isOk()) {
             throw new DeployException("can't copy the package to " + name + ": " + copied.error());
         }

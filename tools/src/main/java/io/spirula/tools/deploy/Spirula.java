@@ -122,7 +122,7 @@ public final class Spirula {
 
     @Command(description = "Show the hosts, their daemons and the cluster's health.", footer = "spirula status")
     int status() {
-        return new ReportCommands(deployment, deployment.out()).status();
+        return new StatusAndDoctorCommands(deployment, deployment.out()).status();
     }
 
     @Command(
@@ -150,7 +150,7 @@ public final class Spirula {
 
     @Command(description = "Report missing or dangerous settings of the hosts.", footer = "spirula doctor --here")
     int doctor(@Option(names = "--here", description = "Check only this host.") boolean isHere) {
-        ReportCommands overview = new ReportCommands(deployment, deployment.out());
+        StatusAndDoctorCommands overview = new StatusAndDoctorCommands(deployment, deployment.out());
         if (isHere || !Files.exists(CONF)) {
             return overview.doctor(Map.of("this host", local));
         }

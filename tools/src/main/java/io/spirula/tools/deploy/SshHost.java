@@ -47,7 +47,7 @@ record SshHost(List<String> prefix) implements Host {
     }
 
     @Override
-    public Result run(String script) {
+    public ScriptResult run(String script) {
         // The shell reads all of { ... } before it runs it. So no command reads the rest of the script from the
         // standard input, and nothing runs if the connection breaks in the middle.
         byte[] group = ("{\n" + script + "\n}\n").getBytes(StandardCharsets.UTF_8);
@@ -55,15 +55,15 @@ record SshHost(List<String> prefix) implements Host {
     }
 
     @Override
-    public Result copy(Path file, String target) {
+    public ScriptResult copy(Path file, String target) {
         return run(List.of("dd", "status=none", "of=" + target), in -> Files.copy(file, in));
     }
 
-    private interface Input {
+    private interface StdinWriter {
         void write(OutputStream in) throws IOException;
     }
 
-    private Result run(List<String> words, Input input) {
+    private ScriptResult run(List<String> words, StdinWriter input) {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(words);
         try {
@@ -75,7 +75,7 @@ record SshHost(List<String> prefix) implements Host {
             } catch (IOException e) {
                 // The command ended before it read everything. Its exit code and output tell why.
             }
-            return new Result(process.waitFor(), out.join(), error.join());
+            return new ScriptResult(process.waitFor(), out.join(), error.join());
         } catch (IOException e) {
             throw new DeployException("can't run " + command.getFirst() + ": " + e.getMessage());
         } catch (InterruptedException e) {

@@ -1,6 +1,6 @@
 package io.spirula.tools.launch;
 
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
@@ -17,11 +17,12 @@ final class DaemonLaunch {
     private DaemonLaunch() {}
 
     /** Runs the program, and ends the process with its exit code. */
-    static void launch(String[] args, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
+    static void launch(String[] args, EntityType type, ToIntBiFunction<List<String>, DaemonLogControl> daemon) {
         System.exit(run(List.of(args), type, daemon));
     }
 
-    private static int run(List<String> arguments, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
+    private static int run(
+            List<String> arguments, EntityType type, ToIntBiFunction<List<String>, DaemonLogControl> daemon) {
         int answered = new HelpAndVersionOptions(type, System.out, System.err).answer(arguments, System.getenv());
         if (answered >= 0) {
             return answered;
@@ -30,7 +31,7 @@ final class DaemonLaunch {
         try {
             config = read(arguments, type);
         } catch (ConfigException e) {
-            return daemon.applyAsInt(arguments, DaemonLog.NONE); // The daemon reports the same error.
+            return daemon.applyAsInt(arguments, DaemonLogControl.NONE); // The daemon reports the same error.
         }
         try {
             if (PrivilegeDrop.change(config)) {
@@ -41,7 +42,7 @@ final class DaemonLaunch {
                 }
             }
             boolean mkfs = arguments.contains("--mkfs");
-            DaemonLog log = DaemonLogging.start(config, mkfs);
+            DaemonLogControl log = DaemonLogging.start(config, mkfs);
             OptionSupportCheck.atStart(type, config.localValues());
             try (PidFile _ = mkfs ? null : PidFile.write(config)) {
                 return daemon.applyAsInt(arguments, log);

@@ -18,7 +18,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.config.Config;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,7 @@ public final class DaemonLogging extends ContextAwareBase implements Configurato
     }
 
     /** Sets up the log. While a store is created, only errors are logged, to standard error. */
-    static DaemonLog start(Config config, boolean mkfs) {
+    static DaemonLogControl start(Config config, boolean mkfs) {
         LogTargets targets = mkfs ? LogTargets.ERRORS : LogTargets.of(config);
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         targets.open(root);
@@ -55,7 +55,7 @@ public final class DaemonLogging extends ContextAwareBase implements Configurato
     }
 
     /** The log of this process, implemented by logback. */
-    record LogbackLog(LoggerContext context, LogTargets targets) implements DaemonLog {
+    record LogbackLog(LoggerContext context, LogTargets targets) implements DaemonLogControl {
         private static final Map<String, String> PACKAGES = Map.ofEntries(
                 Map.entry(DEBUG_MS.name(), "io.spirula.common.msgr"),
                 Map.entry(DEBUG_AUTH.name(), "io.spirula.common.auth"),

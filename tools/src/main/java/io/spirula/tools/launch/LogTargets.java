@@ -17,7 +17,7 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.spirula.common.config.Config;
-import io.spirula.common.daemon.DaemonProgram;
+import io.spirula.common.daemon.DaemonMainRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +104,7 @@ record LogTargets(@Nullable String file, Level stderr, String prefix) {
         @Override
         public FilterReply decide(ILoggingEvent event) {
             boolean isShown = event.getLevel().isGreaterOrEqual(stderr)
-                    && !event.getLoggerName().equals(DaemonProgram.class.getName());
+                    && !event.getLoggerName().equals(DaemonMainRunner.class.getName());
             return isShown ? FilterReply.NEUTRAL : FilterReply.DENY;
         }
     }

@@ -1,9 +1,9 @@
 package io.spirula.tools.launch;
 
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.types.EntityType;
 import io.spirula.mgr.daemon.MgrDaemon;
-import io.spirula.mgr.daemon.ModuleClients;
+import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mon.daemon.MonMain;
 import java.util.List;
 
@@ -16,11 +16,11 @@ public final class MonCommand {
     }
 
     /** Runs the program in this process, and returns its exit code. */
-    public static int run(List<String> args, DaemonLog log) {
+    public static int run(List<String> args, DaemonLogControl log) {
         return MonMain.run(
                 args,
                 log,
                 (reactor, random, messengers) ->
-                        MgrDaemon.factory(new MgrDaemon.Env(reactor, random, messengers, ModuleClients.REAL)));
+                        MgrDaemon.factory(new MgrDaemon.Env(reactor, random, messengers, ModuleClientFactories.REAL)));
     }
 }

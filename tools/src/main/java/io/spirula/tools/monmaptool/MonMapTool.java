@@ -6,7 +6,7 @@ import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHostParser;
 import io.spirula.common.config.SystemNameService;
-import io.spirula.common.daemon.DaemonOptions;
+import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.mon.MonInfo;
@@ -90,7 +90,7 @@ public final class MonMapTool {
             MonMapTool tool = new MonMapTool(out, isFsidGiven);
             Path file = tool.parse(new ArrayDeque<>(common.rest()));
             out.println(ME + "monmap file " + file);
-            tool.edit(file, DaemonOptions.uuid("fsid", common.config().get(FSID)), now, random);
+            tool.edit(file, DaemonCommandLine.uuid("fsid", common.config().get(FSID)), now, random);
             return 0;
         } catch (CommandFailed e) {
             out.flush();

@@ -11,11 +11,12 @@ import io.spirula.common.store.DirectoryFsync;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
+import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.mon.backup.MonStoreBackup;
-import io.spirula.rgw.admin.GatewayBackup;
+import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param gateway null if the cluster has no gateway, or if only the monitors were asked
  */
 public record ClusterBackupFile(
-        MonStoreBackup monitors, @Nullable GatewayBackup gateway) {
+        MonStoreBackup monitors, @Nullable GatewayMetadataBackup gateway) {
     private static final Bytes MAGIC = Bytes.of("spirula cluster backup\n");
     private static final int DIGEST_BYTES = 32;
     private static final int BYTES_MAX = 1 << 30;
@@ -64,12 +65,13 @@ public record ClusterBackupFile(
         }
     }
 
-    private static @Nullable GatewayBackup take(Rados rados, RadosEnvironment environment) {
+    private static @Nullable GatewayMetadataBackup take(Rados rados, RadosEnvironment environment) {
         try (RadosStore store =
                 RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT).join()) {
-            return GatewayBackup.take(store.table(ObjectGateway.ROOT)).join();
+            return GatewayMetadataBackup.take(store.table(GatewayStorageLayer.ROOT))
+                    .join();
         } catch (CompletionException e) {
-            if (FutureFailures.cause(e) instanceof StoreException.Missing) {
+            if (FutureFailures.cause(e) instanceof StoreException.TableOrBlobNotFound) {
                 return null; // The pool is that of Ceph's own gateway.
             }
             throw new ConfigException(
@@ -83,7 +85,7 @@ public record ClusterBackupFile(
     void write(Path file) throws IOException {
         Encoder out = new Encoder().raw(MAGIC).bytes(monitors.encode()).bool(gateway != null);
         if (gateway != null) {
-            out.put(GatewayBackup.CODEC, gateway);
+            out.put(GatewayMetadataBackup.CODEC, gateway);
         }
         Bytes body = out.toBytes();
         Path directory = file.toAbsolutePath().resolveSibling(".");
@@ -125,7 +127,8 @@ public record ClusterBackupFile(
             throw new MalformedInput("is damaged or incomplete, because its checksum is wrong: use another backup");
         }
         Decoder in = new Decoder(file.slice(0, end)).skip(MAGIC.size());
-        return new ClusterBackupFile(MonStoreBackup.decode(in.bytes()), in.bool() ? in.get(GatewayBackup.CODEC) : null);
+        return new ClusterBackupFile(
+                MonStoreBackup.decode(in.bytes()), in.bool() ? in.get(GatewayMetadataBackup.CODEC) : null);
     }
 
     @Override

@@ -15,11 +15,11 @@ import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.extent.StoreCheck;
-import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.osd.store.extent.StoreFsck;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import io.spirula.tools.AtomicFile;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.CommandLine;
+import io.spirula.tools.CommandLineReader;
 import io.spirula.tools.ToolSupport;
 import io.spirula.tools.cli.HelpHandler;
 import java.io.Console;
@@ -116,7 +116,7 @@ public final class ObjectstoreTool {
     }
 
     private void parse(List<String> args) {
-        CommandLine line = new CommandLine(
+        CommandLineReader line = new CommandLineReader(
                 args, name -> new CommandFailed("the required argument for option '" + name + "' is missing"));
         while (line.hasNext()) {
             String word = line.next();
@@ -163,11 +163,11 @@ public final class ObjectstoreTool {
             throw new CommandFailed("--dry-run option only applies to import, export, export-remove and remove");
         }
         if ("fsck".equals(operation)) {
-            return report(RocksStore.check(directory, out::println), "fsck");
+            return report(RocksExtentStoreFactory.check(directory, out::println), "fsck");
         }
         if ("repair".equals(operation)) {
             requireOwner(directory);
-            return report(RocksStore.repair(directory, out::println), "repair");
+            return report(RocksExtentStoreFactory.repair(directory, out::println), "repair");
         }
         boolean isReadOnly = isDryRun
                 || !WRITING.contains(operation == null && words.size() > 1 ? words.get(1) : String.valueOf(operation));
@@ -197,7 +197,7 @@ public final class ObjectstoreTool {
         }
     }
 
-    private int report(StoreCheck.Result result, String name) {
+    private int report(StoreFsck.Result result, String name) {
         out.println(name + (result.problems() == 0 ? " success" : " found " + result.problems() + " problems"));
         return result.problems() == 0 ? 0 : 1;
     }
@@ -385,9 +385,9 @@ public final class ObjectstoreTool {
         }
         CollectionId collection = named.collection() == null ? required(store) : existing(store, named.collection());
         List<String> action = words.subList(1, words.size());
-        if (!action.getFirst().equals("set-bytes") && !ObjectActions.exists(store, collection, named.object())) {
+        if (!action.getFirst().equals("set-bytes") && !SingleObjectActions.exists(store, collection, named.object())) {
             throw new CommandFailed(named + " No such file or directory");
         }
-        new ObjectActions(store, collection, named.object(), force, in, out).run(action);
+        new SingleObjectActions(store, collection, named.object(), force, in, out).run(action);
     }
 }

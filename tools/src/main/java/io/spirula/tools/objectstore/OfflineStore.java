@@ -8,7 +8,7 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -37,8 +37,9 @@ final class OfflineStore implements AutoCloseable {
         reactor = NettyReactor.start("objectstore", broken::completeExceptionally);
         try {
             store = onReactor(() -> isReadOnly
-                    ? RocksStore.openReadOnly(directory, StoreOptions.DEFAULT, reactor, warnings)
-                    : RocksStore.open(directory, StoreOptions.DEFAULT, reactor, broken::completeExceptionally));
+                    ? RocksExtentStoreFactory.openReadOnly(directory, StoreOptions.DEFAULT, reactor, warnings)
+                    : RocksExtentStoreFactory.open(
+                            directory, StoreOptions.DEFAULT, reactor, broken::completeExceptionally));
         } catch (RuntimeException e) {
             reactor.close();
             throw e;

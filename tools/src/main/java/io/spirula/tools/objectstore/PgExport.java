@@ -8,7 +8,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.daemon.OsdMetaStore;
 import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -63,10 +63,10 @@ final class PgExport {
     }
 
     void writeTo(OutputStream out) throws IOException {
-        PgPeering.StoredInfo stored = store.ask(s -> PgPeering.stored(s, pg));
+        PgPeering.StoredPgState stored = store.ask(s -> PgPeering.stored(s, pg));
         PgExportFile.Writer file = new PgExportFile.Writer(out);
         file.write(begin(stored));
-        ObjectId pgmeta = PgMeta.objectOf(pg);
+        ObjectId pgmeta = PgMetaObject.objectOf(pg);
         try {
             copy(pgmeta, file);
         } catch (StoreException e) {
@@ -90,7 +90,7 @@ final class PgExport {
         file.write(new PgExportFile.End());
     }
 
-    private PgExportFile.Begin begin(PgPeering.StoredInfo stored) {
+    private PgExportFile.Begin begin(PgPeering.StoredPgState stored) {
         int written = stored.info().lastUpdate().epoch();
         try {
             written = store.ask(s -> PgPeering.info(s, pg)).lastUpdate().epoch();
@@ -161,7 +161,8 @@ final class PgExport {
             Optional<ObjectInfo> info = store.ask(s -> StoreException.unlessFailed(
                     () -> ObjectInfo.read(s.attribute(collection, object, ObjectInfo.ATTRIBUTE))));
             if (info.isPresent() && !object.name().isEmpty() && !isIncomplete) {
-                file.write(new PgExportFile.MissingObject(object, info.get().version()));
+                file.write(
+                        new PgExportFile.SkippedDamagedObject(object, info.get().version()));
             } else {
                 isIncomplete = true;
             }

@@ -48,7 +48,7 @@ final class PgExportFile {
     record ObjectChanges(List<ObjectChange> changes) implements Section {}
 
     /** A damaged object that was left out. */
-    record MissingObject(ObjectId object, EVersion version) implements Section {}
+    record SkippedDamagedObject(ObjectId object, EVersion version) implements Section {}
 
     record End() implements Section {}
 
@@ -69,7 +69,7 @@ final class PgExportFile {
                 Bytes data = ObjectChangeCodec.encode(s.changes(), changes);
                 out.u8(CHANGES).bytes(changes.toBytes()).bytes(data);
             }
-            case MissingObject s ->
+            case SkippedDamagedObject s ->
                 out.u8(MISSING).put(ObjectId.CODEC, s.object()).put(EVersion.CODEC, s.version());
             case End _ -> out.u8(END);
         }
@@ -80,7 +80,7 @@ final class PgExportFile {
         return switch (in.u8()) {
             case BEGIN -> new Begin(in.get(Uuid.CODEC), in.get(ShardPgId.CODEC), in.i32(), in.i32(), in.bytes());
             case CHANGES -> new ObjectChanges(ObjectChangeCodec.decode(new Decoder(in.bytes()), in.bytes()));
-            case MISSING -> new MissingObject(in.get(ObjectId.CODEC), in.get(EVersion.CODEC));
+            case MISSING -> new SkippedDamagedObject(in.get(ObjectId.CODEC), in.get(EVersion.CODEC));
             case END -> new End();
             default -> throw new MalformedInput("the export has a section of an unknown type");
         };

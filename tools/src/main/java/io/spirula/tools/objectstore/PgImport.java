@@ -9,14 +9,14 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.daemon.CompressionDefaults;
 import io.spirula.osd.daemon.OsdMetaStore;
-import io.spirula.osd.daemon.PoolCompression;
 import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
+import io.spirula.osd.store.CollectionHashRange;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.CollectionRange;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
@@ -58,7 +58,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
             throw new CommandFailed("specified pgid " + expected + " does not match actual pgid " + pg);
         }
         Transaction first = new Transaction();
-        CollectionRange range = store.ask(s -> admit(s, begin, first));
+        CollectionHashRange range = store.ask(s -> admit(s, begin, first));
         out.println("Importing pgid " + pg);
         submit(first);
         try {
@@ -85,7 +85,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
      *
      * @throws CommandFailed if the OSD could not start with the PG
      */
-    private CollectionRange admit(ObjectStore objects, PgExportFile.Begin begin, Transaction transaction) {
+    private CollectionHashRange admit(ObjectStore objects, PgExportFile.Begin begin, Transaction transaction) {
         ShardPgId pg = begin.pg();
         OsdMetaStore meta = OsdMetaStore.open(objects);
         if (!begin.cluster().equals(meta.superblock().clusterFsid())) {
@@ -99,7 +99,8 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         if (pool == null) {
             throw new CommandFailed(NO_POOL, "Pool " + pg.pg().pool() + " no longer exists");
         }
-        Compression compression = PoolCompression.of(Config.defaults()).in(pool);
+        CompressionPolicy compression =
+                CompressionDefaults.of(Config.defaults()).in(pool);
         objects.compress(_ -> compression);
         List<ShardPgId> others = objects.collections().stream()
                 .map(CollectionId::pg)
@@ -141,7 +142,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         }
         int bits = PgSplitMerge.bits(pg.pg().seed(), pgNum);
         OfflinePgMarks.beginImport(pg, bits, transaction);
-        return new CollectionRange(CollectionId.of(pg), bits);
+        return new CollectionHashRange(CollectionId.of(pg), bits);
     }
 
     /** Returns the pg_num of the PG's pool in each stored OSD map, by epoch. Omits the maps that lack the pool. */
@@ -168,7 +169,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
                 : OsdMap.CODEC.fromBytes(map).pool(pg.pg().pool());
     }
 
-    private void copy(PgExportFile.Reader file, ShardPgId pg, CollectionRange range) throws IOException {
+    private void copy(PgExportFile.Reader file, ShardPgId pg, CollectionHashRange range) throws IOException {
         while (true) {
             switch (file.next()) {
                 case PgExportFile.ObjectChanges(List<ObjectChange> changes) -> {
@@ -177,7 +178,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
                         apply(range.collection(), changes);
                     }
                 }
-                case PgExportFile.MissingObject missing -> {
+                case PgExportFile.SkippedDamagedObject missing -> {
                     out.println("Missing " + new StoredObjectName(range.collection(), missing.object()));
                     if (!isDryRun) {
                         store.submit(
@@ -196,7 +197,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
      * Validates one change from an export file. Fails if the change is outside the PG or has an unexpected type. Also
      * fails if it would remove the pgmeta object, which marks the PG as being imported.
      */
-    private static void check(ObjectChange change, ShardPgId pg, CollectionRange range) {
+    private static void check(ObjectChange change, ShardPgId pg, CollectionHashRange range) {
         boolean isExpected = switch (change) {
             case ObjectChange.Touch _,
                     ObjectChange.SetAllocHint _,
@@ -205,7 +206,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
                     ObjectChange.SetAttributes _,
                     ObjectChange.OmapSetHeader _,
                     ObjectChange.OmapSet _ -> true;
-            case ObjectChange.Remove(ObjectId object) -> !object.equals(PgMeta.objectOf(pg));
+            case ObjectChange.Remove(ObjectId object) -> !object.equals(PgMetaObject.objectOf(pg));
             default -> false;
         };
         if (!isExpected || !range.contains(change.object())) {

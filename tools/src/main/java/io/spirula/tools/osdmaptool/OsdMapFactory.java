@@ -15,14 +15,14 @@ import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.InitialOsdMap;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
-import io.spirula.common.maps.SimpleOsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushEditor;
-import io.spirula.crush.SimpleCrushMap;
+import io.spirula.crush.InitialCrushMap;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -39,7 +39,7 @@ record OsdMapFactory(Config config, Instant now) {
 
     /** Creates a map with a number of OSDs on one host. */
     OsdMap ofSize(int osds) {
-        return SimpleOsdMap.of(Uuid.ZERO, now, osds, failureDomain());
+        return InitialOsdMap.of(Uuid.ZERO, now, osds, failureDomain());
     }
 
     /**
@@ -59,9 +59,9 @@ record OsdMapFactory(Config config, Instant now) {
         if (last > most) {
             throw new ConfigException("[osd." + last + "] in the configuration is above mon_max_osd " + most);
         }
-        CrushEditor crush = new CrushEditor(SimpleCrushMap.of(0, failureDomain()));
+        CrushEditor crush = new CrushEditor(InitialCrushMap.of(0, failureDomain()));
         bySection.forEach((section, osd) -> crush.insertItem(osd, 1, section, location(section), true));
-        return SimpleOsdMap.of(Uuid.ZERO, now, 0).toBuilder()
+        return InitialOsdMap.of(Uuid.ZERO, now, 0).toBuilder()
                 .osds(Collections.nCopies(last + 1, OsdMapEntry.NONE))
                 .crush(Bytes.wrap(crush.build().encode()))
                 .build();
@@ -95,7 +95,7 @@ record OsdMapFactory(Config config, Instant now) {
 
     private String failureDomain() {
         long type = config.get(OSD_CRUSH_CHOOSELEAF_TYPE);
-        @Nullable String name = type == (int) type ? SimpleCrushMap.of(0).typeName((int) type) : null;
+        @Nullable String name = type == (int) type ? InitialCrushMap.of(0).typeName((int) type) : null;
         if (name == null) {
             throw new ConfigException("osd_crush_chooseleaf_type = " + type + ": there is no such type of bucket");
         }
@@ -110,7 +110,7 @@ record OsdMapFactory(Config config, Instant now) {
         }
         int size = Math.clamp(config.get(OSD_POOL_DEFAULT_SIZE), 1, Byte.MAX_VALUE);
         long minSize = config.get(OSD_POOL_DEFAULT_MIN_SIZE);
-        OsdMap complete = SimpleOsdMap.withPool(map, pgBits, Math.min(pgBits, pgpBits));
+        OsdMap complete = InitialOsdMap.withPool(map, pgBits, Math.min(pgBits, pgpBits));
         TreeMap<Long, PgPool> pools = new TreeMap<>(complete.pools());
         pools.replaceAll((id, pool) -> pool.toBuilder()
                 .size(size)

@@ -1,7 +1,7 @@
 package io.spirula.tools.osdmaptool;
 
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.CommandLine;
+import io.spirula.tools.CommandLineReader;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -54,12 +54,12 @@ final class OsdMapToolOptions {
     String unsupported = "";
 
     OsdMapToolOptions(List<String> words) {
-        CommandLine line = new CommandLine(
+        CommandLineReader line = new CommandLineReader(
                 words, option -> new CommandFailed("Option " + option.replace('_', '-') + " requires an argument.\n"));
         files = line.parse(word -> take(line.name().replace('_', '-'), line));
     }
 
-    private boolean take(String name, CommandLine line) {
+    private boolean take(String name, CommandLineReader line) {
         switch (name) {
             case "-h", "--help" -> help = true;
             case "-p", "--print" -> print = true;

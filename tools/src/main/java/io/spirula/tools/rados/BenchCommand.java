@@ -87,7 +87,8 @@ final class BenchCommand {
         BenchObjects objects = find(s.io(), runName);
         if (objects == null || objects.operations() == 0) {
             throw new CommandFailed("Must write data before running a read benchmark!\nerror during benchmark: "
-                    + OutputFormats.error(Errno.ENOENT) + "\nerror 2: " + OutputFormats.error(Errno.ENOENT));
+                    + CephStyleFormatting.error(Errno.ENOENT) + "\nerror 2: "
+                    + CephStyleFormatting.error(Errno.ENOENT));
         }
         boolean verify = !s.arguments().has("--no-verify");
         AsyncIoCtx io = s.io().async();
@@ -116,8 +117,8 @@ final class BenchCommand {
         BenchEngine.Measurements result = report.follow(engine);
         RadosException error = engine.error();
         if (error != null) {
-            throw new CommandFailed("error during benchmark: " + OutputFormats.error(error) + "\nerror " + error.errno()
-                    + ": " + error.getMessage());
+            throw new CommandFailed("error during benchmark: " + CephStyleFormatting.error(error) + "\nerror "
+                    + error.errno() + ": " + error.getMessage());
         }
         report.summary(writes, objectSize, result);
         return result.finished();

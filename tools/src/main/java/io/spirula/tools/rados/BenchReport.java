@@ -41,8 +41,9 @@ final class BenchReport {
     private void line(int second, BenchEngine.Measurements s) {
         if (second % 20 == 0) {
             if (second > 0) {
-                print(OutputFormats.time(Instant.now()) + " min lat: " + NumberFormats.plain(s.min()) + " max lat: "
-                        + NumberFormats.plain(s.max()) + " avg lat: " + NumberFormats.plain(s.average()));
+                print(CephStyleFormatting.time(Instant.now()) + " min lat: " + NumberFormats.plain(s.min())
+                        + " max lat: " + NumberFormats.plain(s.max()) + " avg lat: "
+                        + NumberFormats.plain(s.average()));
             }
             print("  sec Cur ops   started  finished  avg MB/s  cur MB/s last lat(s)  avg lat(s)");
         }
@@ -70,7 +71,7 @@ final class BenchReport {
     }
 
     private void print(String line) {
-        out.println(showTime ? OutputFormats.time(Instant.now()) + " " + line : line);
+        out.println(showTime ? CephStyleFormatting.time(Instant.now()) + " " + line : line);
         out.flush();
     }
 

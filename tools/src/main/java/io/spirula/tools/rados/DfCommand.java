@@ -21,7 +21,7 @@ final class DfCommand {
      * One statistic of a pool, with its JSON name and its column heading. The table omits statistics with an empty
      * heading.
      */
-    private record PoolStatistic(String name, String heading, long value) {
+    private record PoolStatColumn(String name, String heading, long value) {
         String text() {
             return name.contains("bytes") ? NumberFormats.bytes(value) : Long.toString(value);
         }
@@ -45,30 +45,30 @@ final class DfCommand {
         }
     }
 
-    private static List<PoolStatistic> figures(PoolStats all, long used) {
+    private static List<PoolStatColumn> figures(PoolStats all, long used) {
         ObjectStats sum = all.stats();
         var store = all.storeStats();
         return List.of(
-                new PoolStatistic("size_bytes", "USED", used),
-                new PoolStatistic("size_kb", "", (used + 1023) / 1024),
-                new PoolStatistic("num_objects", "OBJECTS", sum.get(Counter.OBJECTS)),
-                new PoolStatistic("num_object_clones", "CLONES", sum.get(Counter.OBJECT_CLONES)),
-                new PoolStatistic("num_object_copies", "COPIES", sum.get(Counter.OBJECT_COPIES)),
-                new PoolStatistic(
+                new PoolStatColumn("size_bytes", "USED", used),
+                new PoolStatColumn("size_kb", "", (used + 1023) / 1024),
+                new PoolStatColumn("num_objects", "OBJECTS", sum.get(Counter.OBJECTS)),
+                new PoolStatColumn("num_object_clones", "CLONES", sum.get(Counter.OBJECT_CLONES)),
+                new PoolStatColumn("num_object_copies", "COPIES", sum.get(Counter.OBJECT_COPIES)),
+                new PoolStatColumn(
                         "num_objects_missing_on_primary",
                         "MISSING_ON_PRIMARY",
                         sum.get(Counter.OBJECTS_MISSING_ON_PRIMARY)),
-                new PoolStatistic("num_objects_unfound", "UNFOUND", sum.get(Counter.OBJECTS_UNFOUND)),
-                new PoolStatistic("num_objects_degraded", "DEGRADED", sum.get(Counter.OBJECTS_DEGRADED)),
-                new PoolStatistic("read_ops", "RD_OPS", sum.get(Counter.READS)),
-                new PoolStatistic("read_bytes", "RD", sum.get(Counter.READ_KIB) * 1024),
-                new PoolStatistic("write_ops", "WR_OPS", sum.get(Counter.WRITES)),
-                new PoolStatistic("write_bytes", "WR", sum.get(Counter.WRITE_KIB) * 1024),
-                new PoolStatistic("compress_bytes_used", "USED COMPR", store.dataCompressedAllocated()),
-                new PoolStatistic("compress_under_bytes", "UNDER COMPR", store.dataCompressedOriginal()));
+                new PoolStatColumn("num_objects_unfound", "UNFOUND", sum.get(Counter.OBJECTS_UNFOUND)),
+                new PoolStatColumn("num_objects_degraded", "DEGRADED", sum.get(Counter.OBJECTS_DEGRADED)),
+                new PoolStatColumn("read_ops", "RD_OPS", sum.get(Counter.READS)),
+                new PoolStatColumn("read_bytes", "RD", sum.get(Counter.READ_KIB) * 1024),
+                new PoolStatColumn("write_ops", "WR_OPS", sum.get(Counter.WRITES)),
+                new PoolStatColumn("write_bytes", "WR", sum.get(Counter.WRITE_KIB) * 1024),
+                new PoolStatColumn("compress_bytes_used", "USED COMPR", store.dataCompressedAllocated()),
+                new PoolStatColumn("compress_under_bytes", "UNDER COMPR", store.dataCompressedOriginal()));
     }
 
-    private static Stream<PoolStatistic> columns(PoolStats all, long used) {
+    private static Stream<PoolStatColumn> columns(PoolStats all, long used) {
         return figures(all, used).stream().filter(figure -> !figure.heading.isEmpty());
     }
 
@@ -76,8 +76,8 @@ final class DfCommand {
         TextTable table = new TextTable("POOL_NAME");
         columns(PoolStats.ZERO, 0).forEach(c -> table.column(c.heading, TextTable.Align.RIGHT, TextTable.Align.RIGHT));
         for (String pool : pools) {
-            Stream<PoolStatistic> cells = columns(RadosInternals.statistics(usage, pool), usage.usedBytes(pool));
-            table.row(Stream.concat(Stream.of(pool), cells.map(PoolStatistic::text))
+            Stream<PoolStatColumn> cells = columns(RadosInternals.statistics(usage, pool), usage.usedBytes(pool));
+            table.row(Stream.concat(Stream.of(pool), cells.map(PoolStatColumn::text))
                     .toList());
         }
         out.println(table);

@@ -65,7 +65,7 @@ final class LockCommands {
                 .put("name", entry.getKey().client().toString())
                 .put("cookie", entry.getKey().cookie().utf8())
                 .put("description", locker.description().utf8())
-                .put("expiration", end.equals(Instant.EPOCH) ? "0.000000" : OutputFormats.time(end))
+                .put("expiration", end.equals(Instant.EPOCH) ? "0.000000" : CephStyleFormatting.time(end))
                 .put("addr", locker.address().hostPortNonce());
     }
 
@@ -103,6 +103,6 @@ final class LockCommands {
             // reported below
         }
         throw new CommandFailed(
-                "ERROR: failed to parse locker name (" + locker + "): " + OutputFormats.error(Errno.EINVAL));
+                "ERROR: failed to parse locker name (" + locker + "): " + CephStyleFormatting.error(Errno.EINVAL));
     }
 }

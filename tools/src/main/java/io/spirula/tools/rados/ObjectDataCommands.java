@@ -49,7 +49,8 @@ final class ObjectDataCommands {
         try {
             return Bytes.wrap(Files.readAllBytes(file));
         } catch (IOException e) {
-            throw new CommandFailed("error reading input file " + file + ": " + OutputFormats.error(Errno.ENOENT));
+            throw new CommandFailed(
+                    "error reading input file " + file + ": " + CephStyleFormatting.error(Errno.ENOENT));
         }
     }
 
@@ -131,7 +132,7 @@ final class ObjectDataCommands {
     static void stat(RadosInvocation s, boolean wholeSeconds) {
         ObjectStat stat = fetch(" error stat-ing " + s.path(), () -> s.stored().stat());
         Instant modified = wholeSeconds ? Instant.ofEpochSecond(stat.modified().getEpochSecond()) : stat.modified();
-        s.out().println(s.path() + " mtime " + OutputFormats.time(modified) + ", size " + stat.size());
+        s.out().println(s.path() + " mtime " + CephStyleFormatting.time(modified) + ", size " + stat.size());
     }
 
     static void rm(RadosInvocation s) {

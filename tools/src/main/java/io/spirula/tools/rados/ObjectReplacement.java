@@ -110,8 +110,8 @@ final class ObjectReplacement {
                 if (!hasWritten) {
                     throw e;
                 }
-                throw new CommandFailed("error writing " + io.poolName() + "/" + object + ": " + OutputFormats.error(e)
-                        + ": the object is incomplete; replace or remove it");
+                throw new CommandFailed("error writing " + io.poolName() + "/" + object + ": "
+                        + CephStyleFormatting.error(e) + ": the object is incomplete; replace or remove it");
             }
             hasWritten = true;
         }

@@ -21,11 +21,11 @@ final class ObjectUpload {
     private final RadosInvocation session;
     private final PlainOrStripedObject object;
     private final boolean appends;
-    private final ArrayDeque<Block> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<InFlightWrite> inFlight = new ArrayDeque<>();
     /** The bytes of the input that the OSDs have acknowledged. */
     private long storedBytes;
 
-    private record Block(CompletableFuture<Void> written, int lengthBytes) {}
+    private record InFlightWrite(CompletableFuture<Void> written, int lengthBytes) {}
 
     ObjectUpload(RadosInvocation session, boolean appends) {
         this.session = session;
@@ -53,10 +53,11 @@ final class ObjectUpload {
                 // The striper records the new size before it writes the data.
                 hint = ": the object is incomplete and may end with zeros; put it again or truncate it";
             }
-            throw failure(OutputFormats.error(e) + hint);
+            throw failure(CephStyleFormatting.error(e) + hint);
         } catch (NoSuchFileException e) {
             // Upstream Ceph's exit code is 0 in this case.
-            throw new CommandFailed(0, "error reading input file " + file + ": " + OutputFormats.error(Errno.ENOENT));
+            throw new CommandFailed(
+                    0, "error reading input file " + file + ": " + CephStyleFormatting.error(Errno.ENOENT));
         } catch (IOException e) {
             throw new CommandFailed("error reading input file " + file + ": " + e.getMessage());
         }
@@ -113,13 +114,14 @@ final class ObjectUpload {
             awaitAllBut(ObjectDataCommands.MAX_BLOCKS_IN_FLIGHT - 1);
             // As in Ceph, the first block replaces the object, unless an offset is given.
             boolean replaces = offset == 0 && session.arguments().find("offset") == null;
-            inFlight.addLast(new Block(replaces ? object.writeFull(data) : object.write(offset, data), data.size()));
+            inFlight.addLast(
+                    new InFlightWrite(replaces ? object.writeFull(data) : object.write(offset, data), data.size()));
         }
     }
 
     private void awaitAllBut(int blocks) {
         while (inFlight.size() > blocks) {
-            Block oldest = inFlight.removeFirst();
+            InFlightWrite oldest = inFlight.removeFirst();
             RadosCalls.await(oldest.written);
             storedBytes += oldest.lengthBytes;
         }
@@ -130,8 +132,9 @@ final class ObjectUpload {
             String outcome = storedBytes == 0
                     ? "nothing was written"
                     : "only the first " + storedBytes + " bytes of the input were written";
-            throw failure(OutputFormats.error(Errno.EFBIG) + ": an object holds at most " + NumberFormats.bytes(limit)
-                    + " (osd_max_object_size), so " + outcome + "; store larger data with --striper");
+            throw failure(
+                    CephStyleFormatting.error(Errno.EFBIG) + ": an object holds at most " + NumberFormats.bytes(limit)
+                            + " (osd_max_object_size), so " + outcome + "; store larger data with --striper");
         });
     }
 

@@ -92,7 +92,7 @@ final class OmapCommands {
         PrintStream out = s.out();
         if (file == null) {
             out.println(kind + " (" + value.size() + " bytes) :");
-            out.print(OutputFormats.hexdump(value));
+            out.print(CephStyleFormatting.hexdump(value));
             out.println();
             return;
         }

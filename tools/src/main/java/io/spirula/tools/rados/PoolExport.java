@@ -45,7 +45,7 @@ final class PoolExport {
             }
             AtomicFile.write(Path.of(file), out -> export(s.io(), out));
         } catch (NoSuchFileException e) {
-            throw new CommandFailed("Error opening '" + file + "': " + OutputFormats.error(Errno.ENOENT));
+            throw new CommandFailed("Error opening '" + file + "': " + CephStyleFormatting.error(Errno.ENOENT));
         } catch (IOException e) {
             throw new CommandFailed("error from export: " + e.getMessage());
         }

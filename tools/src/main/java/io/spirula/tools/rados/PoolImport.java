@@ -52,7 +52,7 @@ final class PoolImport {
                 file.equals("-") ? s.in() : new BufferedInputStream(Files.newInputStream(Path.of(file)))) {
             new PoolImport(s, in).run();
         } catch (NoSuchFileException e) {
-            throw new CommandFailed("Error opening '" + file + "': " + OutputFormats.error(Errno.ENOENT));
+            throw new CommandFailed("Error opening '" + file + "': " + CephStyleFormatting.error(Errno.ENOENT));
         } catch (IOException | MalformedInput e) {
             throw new CommandFailed("error from import: " + e.getMessage());
         }

@@ -3,7 +3,7 @@ package io.spirula.tools.rados;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.CommandLine;
+import io.spirula.tools.CommandLineReader;
 import io.spirula.tools.cli.SpellingSuggestions;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,8 +40,8 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
     static RadosArguments parse(List<String> arguments) {
         Map<String, String> values = new HashMap<>();
         Set<String> flags = new HashSet<>();
-        CommandLine line =
-                new CommandLine(arguments, option -> new CommandFailed("Option " + option + " requires an argument."));
+        CommandLineReader line = new CommandLineReader(
+                arguments, option -> new CommandFailed("Option " + option + " requires an argument."));
         List<String> words = line.parse(word -> {
             String option = usualSpelling(line.name());
             if (UNSUPPORTED.contains(option.replace('_', '-'))) {

@@ -84,7 +84,7 @@ public final class RadosCommand {
             return e.report(err);
         } catch (RadosException e) {
             out.flush();
-            err.println("error " + e.errno() + ": " + OutputFormats.error(e) + detail(e));
+            err.println("error " + e.errno() + ": " + CephStyleFormatting.error(e) + detail(e));
             return 1;
         } catch (ConfigException e) {
             err.println(e.getMessage());
@@ -150,7 +150,7 @@ public final class RadosCommand {
         try {
             return RadosInternals.connect(common.config());
         } catch (RadosException e) {
-            throw new CommandFailed("couldn't connect to cluster: " + OutputFormats.error(e) + detail(e));
+            throw new CommandFailed("couldn't connect to cluster: " + CephStyleFormatting.error(e) + detail(e));
         }
     }
 

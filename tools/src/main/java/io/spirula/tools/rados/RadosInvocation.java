@@ -42,7 +42,7 @@ record RadosInvocation(
     }
 
     static CommandFailed failed(String what, RadosException e) {
-        return new CommandFailed(what + ": " + OutputFormats.error(e));
+        return new CommandFailed(what + ": " + CephStyleFormatting.error(e));
     }
 
     IoCtx io() {

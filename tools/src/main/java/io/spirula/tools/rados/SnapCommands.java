@@ -72,7 +72,8 @@ final class SnapCommands {
             throw new CommandFailed(
                     e.is(Errno.EINVAL)
                             ? "can't create snapshot: pool " + pool + " is in selfmanaged snaps mode"
-                            : "error creating pool " + pool + " snapshot " + name + ": " + OutputFormats.error(e));
+                            : "error creating pool " + pool + " snapshot " + name + ": "
+                                    + CephStyleFormatting.error(e));
         }
         s.out().println("created pool " + pool + " snap " + name);
     }
@@ -92,7 +93,7 @@ final class SnapCommands {
         } catch (RadosException e) {
             // Upstream Ceph's message has the object's name here, and no separator.
             throw new CommandFailed(
-                    "error rolling back pool " + pool + " to snapshot " + s.object() + OutputFormats.error(e));
+                    "error rolling back pool " + pool + " to snapshot " + s.object() + CephStyleFormatting.error(e));
         }
         s.out().println("rolled back pool " + pool + " to snapshot " + snapshot);
     }

@@ -51,7 +51,7 @@ final class WatchCommands {
                 out.println("NOTIFY cookie " + Long.toUnsignedString(notification.cookie()) + " notify_id "
                         + Long.toUnsignedString(notification.id()) + " from "
                         + Long.toUnsignedString(notification.notifier()));
-                out.print(OutputFormats.hexdump(notification.payload()));
+                out.print(CephStyleFormatting.hexdump(notification.payload()));
                 out.flush();
             }
             notification.acknowledge(notification.payload());
@@ -60,7 +60,7 @@ final class WatchCommands {
         @Override
         public void lost(long cookie, RadosException why) {
             synchronized (out) {
-                out.println("ERROR cookie " + Long.toUnsignedString(cookie) + " err " + OutputFormats.error(why));
+                out.println("ERROR cookie " + Long.toUnsignedString(cookie) + " err " + CephStyleFormatting.error(why));
                 out.flush();
             }
         }
@@ -73,7 +73,7 @@ final class WatchCommands {
         for (NotifyReplies.Reply reply : replies.replies()) {
             out.println(
                     "reply " + who(reply.watcher()) + " : " + reply.payload().size() + " bytes");
-            out.print(OutputFormats.hexdump(reply.payload()));
+            out.print(CephStyleFormatting.hexdump(reply.payload()));
         }
         for (NotifyReplies.Watcher missed : replies.missed()) {
             out.println("timeout " + who(missed));
@@ -92,7 +92,7 @@ final class WatchCommands {
     }
 
     private static CommandFailed callFailed(String call, int errno) {
-        String error = OutputFormats.error(errno);
+        String error = CephStyleFormatting.error(errno);
         return new CommandFailed("error calling " + call + ": " + error + "\nerror " + errno + ": " + error);
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.rgw.admin.AdminParameters;
-import io.spirula.tools.CommandLine;
+import io.spirula.tools.CommandLineReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
     static AdminArguments parse(List<String> arguments) {
         List<String> words = new ArrayList<>();
         Map<String, String> values = new HashMap<>();
-        CommandLine line = new CommandLine(
+        CommandLineReader line = new CommandLineReader(
                 arguments, word -> new AdminCommandFailed(1, "Option --" + name(word) + " requires an argument."));
         while (line.hasNext()) {
             String word = line.next();

@@ -8,7 +8,7 @@ import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.FutureFailures;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 record AdminInvocation(
         MultisiteAgent site, UserAdmin users, AdminParameters parameters, PrintStream out, PrintStream err) {
-    ObjectGateway gateway() {
+    GatewayStorageLayer gateway() {
         return site.gateway();
     }
 

@@ -1,8 +1,8 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.types.Errno;
-import io.spirula.rgw.admin.GatewayBackup;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.admin.GatewayMetadataBackup;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.tools.monstore.ClusterBackupFile;
@@ -19,7 +19,7 @@ final class BackupCommands {
         commands.put("metadata restore", BackupCommands::restoreAll);
     }
 
-    private static GatewayBackup read(AdminInvocation session) {
+    private static GatewayMetadataBackup read(AdminInvocation session) {
         String file = session.required("infile");
         try {
             return AdminCommandFailed.found(
@@ -42,8 +42,8 @@ final class BackupCommands {
     }
 
     private static void restoreAll(AdminInvocation session) {
-        GatewayBackup backup = read(session);
-        ObjectGateway gateway = session.gateway();
+        GatewayMetadataBackup backup = read(session);
+        GatewayStorageLayer gateway = session.gateway();
         if (!session.site().membership().isMaster()) {
             throw AdminCommandFailed.invalid("ERROR: the master zone decides on users and buckets: restore them there");
         }

@@ -4,7 +4,7 @@ import io.spirula.common.format.Formatter;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserDocument;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.ratelimit.RateLimit;
@@ -97,15 +97,16 @@ final class QuotaAndRateLimitCommands {
     }
 
     private static @Nullable String global(AdminInvocation session, String name) {
-        return AdminInvocation.await(session.gateway().settings().find(ObjectGateway.GLOBAL, name));
+        return AdminInvocation.await(session.gateway().settings().find(GatewayStorageLayer.GLOBAL, name));
     }
 
     static void changeGlobal(AdminInvocation session, String name, UnaryOperator<@Nullable String> change) {
         boolean done;
         do {
             String before = global(session, name);
-            done = AdminInvocation.await(
-                    session.gateway().settings().replace(ObjectGateway.GLOBAL, name, before, change.apply(before)));
+            done = AdminInvocation.await(session.gateway()
+                    .settings()
+                    .replace(GatewayStorageLayer.GLOBAL, name, before, change.apply(before)));
         } while (!done);
     }
 

@@ -16,7 +16,7 @@ import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.PeerZoneHttpClient;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.GatewayStore;
@@ -135,7 +135,7 @@ public final class RadosgwAdmin {
         } catch (AdminException e) {
             err.println("ERROR: " + e.getMessage());
             return e.error().exitCode();
-        } catch (StoreException.InUse e) {
+        } catch (StoreException.LockedByOtherProcess e) {
             err.println(
                     "radosgw-admin: a gateway is running on this directory: stop it first, or send the request to its"
                             + " REST API below /admin");
@@ -237,7 +237,7 @@ public final class RadosgwAdmin {
 
     private static MultisiteAgent open(GatewayStore store, NettyReactor reactor, Config config) {
         PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, config.get(RGW_VERIFY_SSL));
-        return AdminInvocation.await(ObjectGateway.open(
+        return AdminInvocation.await(GatewayStorageLayer.open(
                         store, reactor.clock(), new SecureRandom(), GARBAGE_DELAY, EncryptionSettings.DEFAULT)
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, SyncLimits.DEFAULT)));
     }

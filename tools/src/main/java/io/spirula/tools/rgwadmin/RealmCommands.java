@@ -14,7 +14,7 @@ import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.ZoneDocument;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.sync.PeriodAdmin;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -221,7 +221,7 @@ final class RealmCommands {
 
     private static void printPeriod(AdminInvocation session, Period period, boolean isDraft) {
         Map<String, String> global =
-                AdminInvocation.await(session.gateway().settings().list(ObjectGateway.GLOBAL, "", MAX_GLOBAL));
+                AdminInvocation.await(session.gateway().settings().list(GatewayStorageLayer.GLOBAL, "", MAX_GLOBAL));
         session.show(out -> ZoneDocument.period(out, period, isDraft, global));
     }
 

@@ -83,7 +83,7 @@ record SyncStatusCommands(
         line("zone", ownZone + " (" + period.nameOf(ownZone) + ")");
     }
 
-    private static SyncStatus.@Nullable Peer peer(@Nullable SyncStatus status, String zone) {
+    private static SyncStatus.@Nullable PeerZoneSyncStatus peer(@Nullable SyncStatus status, String zone) {
         return status == null
                 ? null
                 : status.peers().stream()
@@ -119,7 +119,7 @@ record SyncStatusCommands(
                             line("problem", "cannot " + task + ": " + problem + "; tried again every 2 s"));
         }
         for (Period.Zone zone : membership.peers()) {
-            SyncStatus.Peer peer = peer(status, zone.id());
+            SyncStatus.PeerZoneSyncStatus peer = peer(status, zone.id());
             if (!membership.neighbours().contains(zone)) {
                 line(
                         "other zone",
@@ -145,7 +145,7 @@ record SyncStatusCommands(
     }
 
     /** Returns another zone's sync backlog with its timestamps corrected for the clock skew between the two zones. */
-    private static SyncBacklog ownClock(SyncBacklog other, SyncStatus.@Nullable Peer peer) {
+    private static SyncBacklog ownClock(SyncBacklog other, SyncStatus.@Nullable PeerZoneSyncStatus peer) {
         long ahead = peer == null ? 0 : peer.clockAheadMs();
         return new SyncBacklog(
                 other.countedMs() - ahead,
@@ -211,7 +211,7 @@ record SyncStatusCommands(
         return parts.isEmpty() ? CAUGHT_UP : String.join("; ", parts);
     }
 
-    private void details(SyncStatus.@Nullable Peer peer) {
+    private void details(SyncStatus.@Nullable PeerZoneSyncStatus peer) {
         if (peer == null) {
             return;
         }
@@ -250,7 +250,7 @@ record SyncStatusCommands(
         for (Period.Zone zone : membership.neighbours()) {
             List<SyncLogEntry> waiting =
                     marks.stream().filter(mark -> mark.zone().equals(zone.id())).toList();
-            SyncStatus.Peer peer =
+            SyncStatus.PeerZoneSyncStatus peer =
                     status == null || secondsSince(status.writtenMs()) > STALE_SECONDS ? null : peer(status, zone.id());
             String outgoing;
             if (period.pipes(name, bucket.documents(), ownZone, zone.id()).isEmpty()) {
@@ -281,7 +281,8 @@ record SyncStatusCommands(
      * Returns a description of the changes to a bucket that another zone has not yet sent to this zone. It is based on
      * the other zone's last report.
      */
-    private String incoming(@Nullable SyncBacklog backlog, String bucket, SyncStatus.@Nullable Peer peer) {
+    private String incoming(
+            @Nullable SyncBacklog backlog, String bucket, SyncStatus.@Nullable PeerZoneSyncStatus peer) {
         if (backlog == null) {
             return summary(SyncBacklog.UNKNOWN);
         }
@@ -309,7 +310,7 @@ record SyncStatusCommands(
                 .orElse(null);
     }
 
-    private static String cause(SyncStatus.@Nullable Peer peer, String bucket, SyncLogEntry mark) {
+    private static String cause(SyncStatus.@Nullable PeerZoneSyncStatus peer, String bucket, SyncLogEntry mark) {
         if (peer == null) {
             return "no gateway of this zone reports";
         }
@@ -368,7 +369,7 @@ record SyncStatusCommands(
             } else {
                 out.println("zone " + zone.name() + ": " + count(report.differences(), "difference") + scope);
             }
-            for (SyncVerifier.Difference difference : report.listed()) {
+            for (SyncVerifier.MissingVersion difference : report.listed()) {
                 ReplicatedVersionState item = difference.item();
                 out.println("  " + (difference.here() ? "this zone" : "zone " + zone.name()) + " lacks "
                         + (item.version() == null ? "the removal" : "the state") + " of "

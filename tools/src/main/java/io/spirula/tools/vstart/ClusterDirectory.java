@@ -280,7 +280,7 @@ record ClusterDirectory(Path root) {
         for (Path entry : contents(root)) {
             String name = root.relativize(entry).toString();
             if (OWN_NAMES.matcher(name).matches() && !kept.contains(name)) {
-                Directories.delete(entry);
+                DirectoryTreeDeleter.delete(entry);
             }
         }
         Files.deleteIfExists(note); // last, so that a repetition after an error keeps the same files

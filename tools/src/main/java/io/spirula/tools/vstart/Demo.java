@@ -63,7 +63,7 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
     /** Starts the cluster and its dashboard, and stores the file. Returns the dashboard's address and login. */
     private String demonstrate(DemoCluster cluster, Path file) throws IOException, InterruptedException {
         List<DaemonProcess> daemons = cluster.start();
-        ClusterProbe probe = new ClusterProbe(clusterDir, daemons);
+        ClusterStartupWaiter probe = new ClusterStartupWaiter(clusterDir, daemons);
         probe.await(daemons.subList(0, 1));
         try (Rados rados = probe.connect(Duration.ofSeconds(30))) {
             DemoDashboard dashboard = DemoDashboard.enable(rados, clusterDir, cluster.dashboardPort());

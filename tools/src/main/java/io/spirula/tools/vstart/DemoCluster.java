@@ -2,7 +2,7 @@ package io.spirula.tools.vstart;
 
 import static io.spirula.tools.vstart.Vstart.shellWord;
 
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.tools.launch.MonCommand;
 import io.spirula.tools.monmaptool.MonMapTool;
 import java.io.IOException;
@@ -52,8 +52,7 @@ final class DemoCluster implements AutoCloseable {
         } else {
             out.println("Starting a monitor, " + OSDS + " OSDs and an S3 gateway in " + clusterDir.root());
             int gatewayPort = ports.reserveFrom(GATEWAY_PORT);
-            new ClusterCreation(
-                            clusterDir, new ClusterSpec(1, OSDS, 0, "cephx", ports.reserve(1), "rocks", gatewayPort))
+            new ClusterCreator(clusterDir, new ClusterSpec(1, OSDS, 0, "cephx", ports.reserve(1), "rocks", gatewayPort))
                     .make();
         }
         List<DaemonProcess> daemons = daemons();
@@ -120,7 +119,9 @@ final class DemoCluster implements AutoCloseable {
     }
 
     private boolean runMonitor(String option, String map) {
-        return MonCommand.run(List.of("-i", "a", "-c", clusterDir.conf().toString(), option, map), DaemonLog.NONE) == 0;
+        return MonCommand.run(
+                        List.of("-i", "a", "-c", clusterDir.conf().toString(), option, map), DaemonLogControl.NONE)
+                == 0;
     }
 
     private static boolean editMap(String... words) {

@@ -24,13 +24,14 @@ record DemoDashboard(URI address, String password) {
     static DemoDashboard enable(Rados rados, ClusterDirectory clusterDir, OptionalInt port) throws IOException {
         Path passwordFile = clusterDir.root().resolve("dashboard.password");
         if (!Files.exists(passwordFile)) {
-            clusterDir.writePrivately(passwordFile, ClusterCreation.secret(8) + "\n");
+            clusterDir.writePrivately(passwordFile, ClusterCreator.secret(8) + "\n");
         }
         String password = Files.readString(passwordFile).strip();
         Json account = Json.object().put("username", USER).put("rolename", "administrator");
         Demo.command(rados, "dashboard ac-user-create", account, password);
-        String running =
-                ClusterHealth.command(rados, "mgr services").path("dashboard").asText();
+        String running = ClusterHealthChecker.command(rados, "mgr services")
+                .path("dashboard")
+                .asText();
         if (port.isEmpty() && !running.isEmpty()) {
             return new DemoDashboard(URI.create(running), password);
         }
@@ -58,7 +59,7 @@ record DemoDashboard(URI address, String password) {
      * @throws VstartException if the dashboard does not listen within a minute
      */
     void await() throws InterruptedException {
-        if (!ClusterProbe.awaitListener(address.getPort(), TIMEOUT, () -> {})) {
+        if (!ClusterStartupWaiter.awaitListener(address.getPort(), TIMEOUT, () -> {})) {
             throw new VstartException("vstart: the dashboard does not listen at " + address);
         }
     }

@@ -25,13 +25,13 @@ import picocli.CommandLine.Parameters;
         })
 public final class Vstart {
     /** The arguments that restrict a subcommand to some daemons. */
-    static final class DaemonNames {
+    static final class DaemonNameArguments {
         @Parameters(paramLabel = "NAME", description = "Daemons such as mon.a or osd.0 (default: all).")
         List<String> names = List.of();
     }
 
     /** The argument of {@code demo}. */
-    static final class DemoFile {
+    static final class DemoFileArgument {
         @Parameters(arity = "0..1", paramLabel = "FILE", description = "The file to store (default: /etc/hosts).")
         Path path = Path.of("/etc/hosts");
     }
@@ -90,7 +90,7 @@ public final class Vstart {
     @Command(
             description = "Start the daemons. Create the cluster first if the directory has none.",
             footer = "vstart start --dir /tmp/c --osds 3 --rgw 7480")
-    void start(@Mixin DirectoryOption directory, @Mixin NewClusterOptions options, @Mixin DaemonNames daemons)
+    void start(@Mixin DirectoryOption directory, @Mixin NewClusterOptions options, @Mixin DaemonNameArguments daemons)
             throws IOException, InterruptedException {
         long began = System.nanoTime();
         ClusterDirectory clusterDir = directory.resolve(environment);
@@ -100,7 +100,7 @@ public final class Vstart {
                     throw new VstartException(
                             "vstart: no cluster in " + clusterDir.root() + " yet: start the whole cluster first");
                 }
-                new ClusterCreation(clusterDir, options.plan(ports::reserve)).make();
+                new ClusterCreator(clusterDir, options.plan(ports::reserve)).make();
             } else if (!options.isEmpty()) {
                 throw new VstartException("vstart: " + clusterDir.root()
                         + " already contains a cluster, whose size and options cannot be changed: use only --dir");
@@ -110,12 +110,13 @@ public final class Vstart {
     }
 
     @Command(description = "Stop the daemons.", footer = "vstart stop --dir /tmp/c osd.0")
-    void stop(@Mixin DirectoryOption directory, @Mixin DaemonNames daemons) throws IOException, InterruptedException {
+    void stop(@Mixin DirectoryOption directory, @Mixin DaemonNameArguments daemons)
+            throws IOException, InterruptedException {
         DaemonProcess.stopAll(chosen(directory.existing(environment), daemons));
     }
 
     @Command(description = "Stop the daemons and start them again.", footer = "vstart restart --dir /tmp/c mon.a")
-    void restart(@Mixin DirectoryOption directory, @Mixin DaemonNames daemons)
+    void restart(@Mixin DirectoryOption directory, @Mixin DaemonNameArguments daemons)
             throws IOException, InterruptedException {
         stop(directory, daemons);
         start(directory, new NewClusterOptions(), daemons);
@@ -124,7 +125,7 @@ public final class Vstart {
     @Command(
             description = "Show the daemons and the cluster's health. Exit with 1 if a daemon is not running.",
             footer = "vstart status --dir /tmp/c")
-    int status(@Mixin DirectoryOption directory, @Mixin DaemonNames daemons) throws IOException {
+    int status(@Mixin DirectoryOption directory, @Mixin DaemonNameArguments daemons) throws IOException {
         ClusterDirectory clusterDir = directory.existing(environment);
         boolean allRun = true;
         for (DaemonProcess daemon : chosen(clusterDir, daemons)) {
@@ -132,7 +133,7 @@ public final class Vstart {
             allRun &= daemon.running().isPresent();
             out.println(daemon.name() + ": " + state);
         }
-        out.println(new ClusterProbe(clusterDir, processes(clusterDir, clusterDir.daemons())).health());
+        out.println(new ClusterStartupWaiter(clusterDir, processes(clusterDir, clusterDir.daemons())).health());
         return allRun ? 0 : 1;
     }
 
@@ -149,11 +150,11 @@ public final class Vstart {
             description =
                     "Start a cluster with S3 and the dashboard on free ports, or reuse it, and store a file in it.",
             footer = "vstart demo --dir /tmp/c photo.jpg")
-    void demo(@Mixin DirectoryOption directory, @Mixin DemoFile file) throws IOException, InterruptedException {
+    void demo(@Mixin DirectoryOption directory, @Mixin DemoFileArgument file) throws IOException, InterruptedException {
         new Demo(directory.resolve(environment), bin, out).run(file.path);
     }
 
-    private void launch(ClusterDirectory clusterDir, DaemonNames daemons, long beganNanos)
+    private void launch(ClusterDirectory clusterDir, DaemonNameArguments daemons, long beganNanos)
             throws IOException, InterruptedException {
         boolean all = daemons.names.isEmpty();
         List<DaemonProcess> chosen = chosen(clusterDir, daemons);
@@ -163,7 +164,7 @@ public final class Vstart {
             }
         }
         List<String> complaints =
-                new ClusterProbe(clusterDir, processes(clusterDir, clusterDir.daemons())).await(chosen);
+                new ClusterStartupWaiter(clusterDir, processes(clusterDir, clusterDir.daemons())).await(chosen);
         String seconds = String.format(Locale.ROOT, "%.1f", (System.nanoTime() - beganNanos) / 1e9);
         out.println((all && complaints.isEmpty() ? "healthy after " : "started after ") + seconds + " s"
                 + (complaints.isEmpty() ? "" : " (" + String.join(", ", complaints) + ")") + ": ceph -c "
@@ -181,7 +182,7 @@ public final class Vstart {
         return path.matches("[\\w/.-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 
-    private List<DaemonProcess> chosen(ClusterDirectory clusterDir, DaemonNames daemons) {
+    private List<DaemonProcess> chosen(ClusterDirectory clusterDir, DaemonNameArguments daemons) {
         List<String> known = clusterDir.daemons();
         for (String name : daemons.names) {
             if (!known.contains(name)) {

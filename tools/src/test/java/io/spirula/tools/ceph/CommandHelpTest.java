@@ -44,7 +44,7 @@ class CommandHelpTest {
         "helth detail, health"
     })
     void aTypoGetsTheNearestCommand(String line, String nearest) {
-        assertThat(new CommandSearch(BuiltInCommands.ALL, out).find(InteractiveShell.words(line)))
+        assertThat(new TypedCommandResolver(BuiltInCommands.ALL, out).find(InteractiveShell.words(line)))
                 .isNull();
         assertThat(text.toString(UTF_8)).isEqualTo("no valid command found; did you mean '" + nearest + "'?\n");
     }
@@ -78,7 +78,7 @@ class CommandHelpTest {
                 "osd stat --bogus"
             })
     void otherLinesGetNoSuggestion(String line) {
-        assertThat(CommandSearch.suggestion(BuiltInCommands.ALL, InteractiveShell.words(line)))
+        assertThat(TypedCommandResolver.suggestion(BuiltInCommands.ALL, InteractiveShell.words(line)))
                 .isEmpty();
     }
 }

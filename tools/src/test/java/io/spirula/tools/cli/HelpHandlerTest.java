@@ -92,7 +92,7 @@ class HelpHandlerTest {
             strings = {
                 "rados.RadosCommand",
                 "objectstore.ObjectstoreTool",
-                "objectstore.ObjectActions",
+                "objectstore.SingleObjectActions",
                 "monstore.MonstoreTool",
                 "erasure.ErasureCodeTool"
             })

@@ -90,22 +90,22 @@ final class FakeDeployment {
         }
 
         @Override
-        public Result run(String script) {
+        public ScriptResult run(String script) {
             if (lost.contains(address)) {
-                return new Result(Result.UNREACHABLE, "", "connection timed out");
+                return new ScriptResult(ScriptResult.UNREACHABLE, "", "connection timed out");
             }
             if (script.equals(HostScript.DESCRIBE_INSTALLATION.with())) {
-                return new Result(0, installations.getOrDefault(address, "1 installed"), "");
+                return new ScriptResult(0, installations.getOrDefault(address, "1 installed"), "");
             }
             if (script.contains("dpkg --force-confold --install")) {
                 changes.add("install on " + address);
                 afterInstallation.run();
             }
-            return new Result(0, output, "");
+            return new ScriptResult(0, output, "");
         }
 
         @Override
-        public Result copy(Path file, String target) {
+        public ScriptResult copy(Path file, String target) {
             return run("");
         }
     }

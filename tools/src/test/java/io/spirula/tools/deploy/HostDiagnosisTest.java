@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HostDiagnosisTest {
-    private static final HostDiagnosis.TimeInterval SPAN = new HostDiagnosis.TimeInterval(1000, 1001);
+    private static final HostDiagnosis.ScriptRunInterval SPAN = new HostDiagnosis.ScriptRunInterval(1000, 1001);
 
     private static final String FINE = """
         time 1000.2
@@ -56,7 +56,7 @@ class HostDiagnosisTest {
         fake.answers.put("config dump", """
             [{"section": "osd", "name": "bluestore_cache_autotune", "value": "false"},
              {"section": "mon", "name": "mon_allow_pool_delete", "value": "true"}]""");
-        new ReportCommands(fake.deployment, fake.deployment.out()).centralOptions();
+        new StatusAndDoctorCommands(fake.deployment, fake.deployment.out()).centralOptions();
         assertThat(fake.printed.toString(StandardCharsets.UTF_8))
                 .hasLineCount(1)
                 .contains("section osd: bluestore_cache_autotune has no effect");

@@ -32,7 +32,7 @@ class HostScriptTest {
     @EnumSource
     void theShellCanParse(HostScript script) throws IOException {
         Path file = Files.writeString(directory.resolve("script"), script.with());
-        assertThat(local.run("sh -n " + file)).isEqualTo(new Host.Result(0, "", ""));
+        assertThat(local.run("sh -n " + file)).isEqualTo(new Host.ScriptResult(0, "", ""));
     }
 
     @Test
@@ -64,14 +64,15 @@ class HostScriptTest {
         assertThat(data.toFile().list()).containsExactly("done");
 
         String again = HostCommands.firstMonitor("h1", "10.0.0.1", new SecureRandom(), Instant.EPOCH);
-        assertThat(runBelowTheDirectory(again)).isEqualTo(new Host.Result(0, "systemctl enable --now ceph-mon@h1", ""));
+        assertThat(runBelowTheDirectory(again))
+                .isEqualTo(new Host.ScriptResult(0, "systemctl enable --now ceph-mon@h1", ""));
         assertThat(keyring).hasContent(key);
     }
 
     @Test
     void theConfigurationOfAnotherClusterIsKept() {
         runBelowTheDirectory(HostScript.WRITE_CONF.with("fsid = 17\nmon_host = a"));
-        Host.Result result = runBelowTheDirectory(HostScript.WRITE_CONF.with("fsid = 18\nmon_host = b"));
+        Host.ScriptResult result = runBelowTheDirectory(HostScript.WRITE_CONF.with("fsid = 18\nmon_host = b"));
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.error()).contains("belongs to another cluster");
         assertThat(directory.resolve("etc/ceph.conf")).hasContent("fsid = 17\nmon_host = a");
@@ -94,7 +95,7 @@ class HostScriptTest {
         Path file = Files.createFile(directory.resolve("a package.deb"));
         String install = HostScript.INSTALL_PACKAGE.with(file.toString());
         assertThat(local.run("dpkg() { echo corrupt; false; }\n" + install))
-                .isEqualTo(new Host.Result(1, "", "corrupt"));
+                .isEqualTo(new Host.ScriptResult(1, "", "corrupt"));
         String lockedOnce = """
             sleep() { waited=yes; }
             dpkg() { echo 'locked by another process'; [ -n "$waited" ] && [ -e "$3" ]; }
@@ -104,7 +105,7 @@ class HostScriptTest {
     }
 
     /** Runs a script with its paths below the test's directory. Stand-ins replace the programs that need root. */
-    private Host.Result runBelowTheDirectory(String script) {
+    private Host.ScriptResult runBelowTheDirectory(String script) {
         String standIns = """
             mkdir -p /etc/ceph
             systemctl() { echo systemctl "$@"; }
@@ -127,7 +128,7 @@ class HostScriptTest {
         String script = HostScript.START_MONITOR
                 .with("h1", "10.0.0.1", "[mon.]")
                 .replace("/var/lib/ceph/mon", directory.toString());
-        Host.Result result = local.run(script);
+        Host.ScriptResult result = local.run(script);
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.error()).contains("did not create");
         assertThat(store).exists();
@@ -136,7 +137,7 @@ class HostScriptTest {
     @Test
     void aDirectoryKeepsTheUuidOfItsFirstPreparation() {
         String path = directory.resolve("osd").toString();
-        Host.Result first = local.run(prepare(path));
+        Host.ScriptResult first = local.run(prepare(path));
         assertThat(first.out()).hasSize(36);
         assertThat(local.run(prepare(path))).isEqualTo(first);
     }
@@ -144,7 +145,7 @@ class HostScriptTest {
     @Test
     void aDirectoryWithDataIsRefused() throws IOException {
         Files.writeString(directory.resolve("photo.jpg"), "x");
-        Host.Result result = local.run(prepare(directory.toString()));
+        Host.ScriptResult result = local.run(prepare(directory.toString()));
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.error()).contains("is not empty");
         assertThat(directory.resolve("osd_uuid")).doesNotExist();
@@ -153,10 +154,10 @@ class HostScriptTest {
     @Test
     void factsOfThisMachineAreUnderstood() {
         double start = System.currentTimeMillis() / 1000.0;
-        Host.Result facts = local.run(HostScript.COLLECT_FACTS.with());
+        Host.ScriptResult facts = local.run(HostScript.COLLECT_FACTS.with());
         assertThat(facts.code()).isZero();
         assertThat(facts.out()).contains("memory ", "disk / ");
-        assertThat(HostDiagnosis.findings(facts.out(), new HostDiagnosis.TimeInterval(start, start + 60)))
+        assertThat(HostDiagnosis.findings(facts.out(), new HostDiagnosis.ScriptRunInterval(start, start + 60)))
                 .noneMatch(f -> f.text().contains("clock differs"));
     }
 
@@ -178,7 +179,7 @@ class HostScriptTest {
                 .replace("/etc/systemd", directory.toString())
                 .replace("/var/lib/ceph/osd", directory.toString())
                 .replace("/etc/fstab", directory + "/fstab");
-        assertThat(local.run(mounted + script)).isEqualTo(new Host.Result(0, "", ""));
+        assertThat(local.run(mounted + script)).isEqualTo(new Host.ScriptResult(0, "", ""));
         assertThat(link.resolve("done")).exists();
     }
 
@@ -196,7 +197,7 @@ class HostScriptTest {
     void theFormatsOfStoresAreRead() throws IOException {
         Path store = Files.createDirectories(directory.resolve("ceph-12/store"));
         Files.writeString(store.resolve("format"), "spirula-object-store 3\n");
-        Host.Result result = local.run(HostScript.DESCRIBE_INSTALLATION
+        Host.ScriptResult result = local.run(HostScript.DESCRIBE_INSTALLATION
                 .with()
                 .replace("/var/lib/ceph/osd", directory.toString())
                 .replaceFirst("dpkg-query.*", "echo 1.0 half-installed"));

@@ -49,7 +49,7 @@ class OsdScriptsTest {
         return disks.getLast();
     }
 
-    private Host.Result run(String script) {
+    private Host.ScriptResult run(String script) {
         String standIns = """
             PATH=%s/bin:$PATH
             systemctl() { true; }
@@ -63,7 +63,7 @@ class OsdScriptsTest {
     }
 
     private String ok(String script) {
-        Host.Result result = run(script);
+        Host.ScriptResult result = run(script);
         assertThat(result.code()).as(result.error()).isZero();
         return result.out();
     }
@@ -77,7 +77,7 @@ class OsdScriptsTest {
     private void assertIsRefused(OsdLayout layout, String reason) {
         String sums = "sync; cksum " + root + "/image*";
         String before = ok(sums);
-        Host.Result result = run(layout.prepareScript());
+        Host.ScriptResult result = run(layout.prepareScript());
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.error()).contains(reason);
         assertThat(ok(sums)).isEqualTo(before);

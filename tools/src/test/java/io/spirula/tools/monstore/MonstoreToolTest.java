@@ -9,7 +9,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.librados.IoCtx;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.osdmap.OsdmapHistory;
+import io.spirula.mon.osdmap.OsdmapHistoryRebuilder;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.tools.CommandOutcome;
 import io.spirula.tools.DiskOsdCluster;
@@ -163,7 +163,7 @@ class MonstoreToolTest {
     }
 
     private static void assertHasNewestMap(RocksKeyValueStore store) {
-        OsdmapHistory maps = new OsdmapHistory(store);
+        OsdmapHistoryRebuilder maps = new OsdmapHistoryRebuilder(store);
         OsdMap map = maps.map(maps.newest());
         assertThat(map.poolId("new")).isEqualTo(newPool);
         assertThat(Objects.requireNonNull(map.pool(newPool)).snapSeq()).isEqualTo(newSnapshot);

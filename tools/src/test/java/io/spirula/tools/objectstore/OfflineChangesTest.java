@@ -11,7 +11,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.librados.IoCtx;
 import io.spirula.osd.peering.OfflinePgMarks;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -330,7 +330,7 @@ class OfflineChangesTest {
     }
 
     private static StoredObjectName log() {
-        return new StoredObjectName(StoredObjectName.collection(pg), PgMeta.objectOf(ShardPgId.parse(pg)));
+        return new StoredObjectName(StoredObjectName.collection(pg), PgMetaObject.objectOf(ShardPgId.parse(pg)));
     }
 
     private static StoredObjectName head(String name) {

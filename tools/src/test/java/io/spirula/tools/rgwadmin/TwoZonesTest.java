@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.store.MemoryStore;
@@ -45,9 +45,9 @@ class TwoZonesTest {
 
     private final StoppedTime time = new StoppedTime();
     private final Random random = new Random(1);
-    private final Map<String, ObjectGateway> reachable = new HashMap<>();
-    private final ObjectGateway east = start("http://east");
-    private final ObjectGateway west = start("http://west");
+    private final Map<String, GatewayStorageLayer> reachable = new HashMap<>();
+    private final GatewayStorageLayer east = start("http://east");
+    private final GatewayStorageLayer west = start("http://west");
 
     private record StoppedTime() implements Reactor, Clock {
         @Override
@@ -96,22 +96,22 @@ class TwoZonesTest {
                 .join();
     }
 
-    private ObjectGateway start(String endpoint) {
-        ObjectGateway gateway = ObjectGateway.open(
+    private GatewayStorageLayer start(String endpoint) {
+        GatewayStorageLayer gateway = GatewayStorageLayer.open(
                         new MemoryStore(), time, random, Duration.ZERO, EncryptionSettings.DEFAULT)
                 .join();
         reachable.put(endpoint, gateway);
         return gateway;
     }
 
-    private MultisiteAgent open(ObjectGateway zone) {
+    private MultisiteAgent open(GatewayStorageLayer zone) {
         return MultisiteAgent.open(
                         zone, time, (url, header, body, timeout) -> post(url, header, body), SyncLimits.DEFAULT)
                 .join();
     }
 
     private CompletableFuture<ZoneTransport.Reply> post(String endpoint, String authorization, Bytes body) {
-        ObjectGateway zone = reachable.get(endpoint);
+        GatewayStorageLayer zone = reachable.get(endpoint);
         if (zone == null) {
             return CompletableFuture.failedFuture(new ConnectException("Connection refused"));
         }
@@ -123,7 +123,7 @@ class TwoZonesTest {
     }
 
     /** Returns a command's output, followed by an equals sign and its exit code. */
-    private String answer(ObjectGateway zone, String line) {
+    private String answer(GatewayStorageLayer zone, String line) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, UTF_8);
         int code = RadosgwAdmin.run(
@@ -135,7 +135,7 @@ class TwoZonesTest {
         return said.toString(UTF_8) + "= " + code;
     }
 
-    private void run(ObjectGateway zone, String... lines) {
+    private void run(GatewayStorageLayer zone, String... lines) {
         for (String line : lines) {
             assertThat(answer(zone, line)).as(line).endsWith("= 0");
         }
@@ -189,7 +189,7 @@ class TwoZonesTest {
 
     @Test
     void aRebuiltSiteIsToldHowToGetItsOldName() {
-        ObjectGateway rebuilt = start("http://west");
+        GatewayStorageLayer rebuilt = start("http://west");
         run(rebuilt, PULL);
         assertThat(answer(rebuilt, CREATE)).contains(REMOVE).endsWith("= 17");
         run(rebuilt, REMOVE, CREATE, COMMIT, NEW_USER);
@@ -199,8 +199,8 @@ class TwoZonesTest {
     void aZoneThatDoesNotAnswerIsNotSaidToHaveCaughtUp() {
         long nowMs = time.now().toEpochMilli();
         SyncBacklog none = new SyncBacklog(nowMs, 0, 0, 0, 0, List.of(), List.of());
-        SyncStatus.Peer peer =
-                new SyncStatus.Peer(open(west).membership().self().id(), "no answer", "", "", 0, 0, none);
+        SyncStatus.PeerZoneSyncStatus peer =
+                new SyncStatus.PeerZoneSyncStatus(open(west).membership().self().id(), "no answer", "", "", 0, 0, none);
         open(east)
                 .store()
                 .put(ZoneConfigStore.STATUS, new SyncStatus("g", nowMs, nowMs, new TreeMap<>(), List.of(peer)))

@@ -8,8 +8,8 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NewObjectMetadata;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.StorageClassPlacement;
@@ -65,7 +65,7 @@ class UpstreamAnswersTest {
         }
     };
 
-    private final ObjectGateway gateway = ObjectGateway.open(
+    private final GatewayStorageLayer gateway = GatewayStorageLayer.open(
                     new MemoryStore(), clock, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
             .join();
 
@@ -263,7 +263,7 @@ class UpstreamAnswersTest {
     void aStorageClassGetsAPool() throws IOException {
         String cold = " --placement-id default-placement --storage-class COLD";
         Supplier<StorageClassPlacement> stored = () -> StorageClassPlacement.of(
-                gateway.settings().list(ObjectGateway.GLOBAL, "", 10).join());
+                gateway.settings().list(GatewayStorageLayer.GLOBAL, "", 10).join());
 
         assertThat(run("zone placement add --data-pool ec" + cold))
                 .contains("\"COLD\":{\"data_pool\":\"ec\"},\"STANDARD\"");
@@ -412,7 +412,7 @@ class UpstreamAnswersTest {
     }
 
     /** Makes a realm with the bucket photos, and stores what the gateways of both zones have found. */
-    private void report(SyncStatus.Peer west, SyncBacklog incoming) throws IOException {
+    private void report(SyncStatus.PeerZoneSyncStatus west, SyncBacklog incoming) throws IOException {
         migrate();
         addWest();
         run("period update --commit");
@@ -431,7 +431,7 @@ class UpstreamAnswersTest {
                 new SyncBacklog.BucketBacklog("photos", 1, nowMs - 93_000, "cat: the pool is full");
         SyncBacklog backlog = new SyncBacklog(nowMs, 1, 5000, photos.oldestMs(), 0, List.of(photos), List.of());
         report(
-                new SyncStatus.Peer("w", "", "two masters", "it is slow", 3_600_000, 0, backlog),
+                new SyncStatus.PeerZoneSyncStatus("w", "", "two masters", "it is slow", 3_600_000, 0, backlog),
                 nothingToSend(Duration.ofMinutes(59)));
         store("photos", "cat");
         assertThat(run("sync status"))
@@ -450,7 +450,7 @@ class UpstreamAnswersTest {
     @Test
     void nothingHasCaughtUpWithoutACountOfKnownAge() throws IOException {
         report(
-                new SyncStatus.Peer("w", "no answer", "", "", 0, 0, SyncBacklog.UNKNOWN),
+                new SyncStatus.PeerZoneSyncStatus("w", "no answer", "", "", 0, 0, SyncBacklog.UNKNOWN),
                 nothingToSend(Duration.ofHours(1)));
         assertThat(run("sync status")).contains("no answer; tried again").doesNotContain("caught up");
         assertThat(run("bucket sync status --bucket=photos")).doesNotContain("caught up");
@@ -459,7 +459,7 @@ class UpstreamAnswersTest {
     @Test
     void nothingHasCaughtUpThatIsNotReplicated() throws IOException {
         SyncBacklog none = nothingToSend(Duration.ZERO);
-        report(new SyncStatus.Peer("w", "", "", "", 0, 0, none), none);
+        report(new SyncStatus.PeerZoneSyncStatus("w", "", "", "", 0, 0, none), none);
         assertThat(run("bucket sync status --bucket=photos")).contains("to west: caught up", "from west: caught up");
         run("bucket sync disable --bucket=photos");
         assertThat(run("bucket sync status --bucket=photos")).doesNotContain("caught up");

@@ -60,7 +60,7 @@ class VstartDirectoryTest {
                 Files.createDirectory(temporary.resolve("photos")).resolve("one"));
         try (FreePorts ports = new FreePorts()) {
             ClusterSpec plan = new ClusterSpec(1, 1, 0, "none", ports.reserve(1), "memory", 0);
-            new ClusterCreation(new ClusterDirectory(temporary), plan).make();
+            new ClusterCreator(new ClusterDirectory(temporary), plan).make();
         }
         Files.createFile(temporary.resolve("later.txt"));
         assertThat(output(0, "destroy", "--dir", temporary.toString())).isEmpty();
@@ -92,7 +92,7 @@ class VstartDirectoryTest {
     void aFailedCreationLeavesTheDirectoryEmpty() {
         try (FreePorts ports = new FreePorts()) {
             ClusterSpec plan = new ClusterSpec(1, 1, 0, "none", ports.reserve(1), "memory\n[unclosed", 0);
-            assertThatThrownBy(new ClusterCreation(new ClusterDirectory(temporary), plan)::make)
+            assertThatThrownBy(new ClusterCreator(new ClusterDirectory(temporary), plan)::make)
                     .hasMessage("vstart: cannot create the store of mon.a, osd.0");
         }
         assertThat(temporary).isEmptyDirectory();

@@ -11,13 +11,13 @@ public interface AuthClient {
      *
      * @throws AuthException if this process has no credentials, for example no ticket for that service yet
      */
-    Exchange begin(EntityType peerType);
+    ClientAuthHandshake begin(EntityType peerType);
 
     /**
      * The authentication of one connection. Every method may throw {@link AuthException} or MalformedInput, which
      * closes the connection.
      */
-    interface Exchange {
+    interface ClientAuthHandshake {
         /** Returns the first AUTH_REQUEST. Ceph: get_auth_request. */
         Request request();
 

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * Authentication by the method {@code none}: the client states its name without any proof. Ceph: AuthNoneAuthorizer.
  */
-record AuthNone(EntityName name, long globalId, List<ConnectionMode> modes) implements AuthClient.Exchange {
+record AuthNone(EntityName name, long globalId, List<ConnectionMode> modes) implements AuthClient.ClientAuthHandshake {
 
     /** Accepts the authorizer of the authentication method {@code none}, without verifying the client's identity. */
     static Reply accept(Bytes authorizer) {

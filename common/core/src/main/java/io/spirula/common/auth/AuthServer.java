@@ -9,24 +9,24 @@ public interface AuthServer {
     AuthSettings settings();
 
     /** Starts the authentication of a connection. */
-    Exchange begin(EntityType peerType);
+    ServerAuthHandshake begin(EntityType peerType);
 
     /** The authentication of one connection. If a method throws MalformedInput, the peer is refused. */
-    interface Exchange {
+    interface ServerAuthHandshake {
         /**
          * Handles the peer's AUTH_REQUEST. The messenger has already checked that the authentication method and the
          * connection mode are allowed.
          */
         Reply request(AuthMethod method, ConnectionMode mode, Bytes payload);
 
-        /** Handles the peer's AUTH_REQUEST_MORE, its response to a {@link Reply.More}. */
+        /** Handles the peer's AUTH_REQUEST_MORE, its response to a {@link Reply.NeedsMoreData}. */
         Reply more(Bytes payload);
     }
 
     /** The server's reply to an authentication request: a challenge, success or denial. */
     sealed interface Reply {
         /** Asks the peer for more authentication data, such as the response to a challenge (AUTH_REPLY_MORE). */
-        record More(Bytes payload) implements Reply {}
+        record NeedsMoreData(Bytes payload) implements Reply {}
 
         record Done(AuthenticatedPeer peer, Bytes payload, AuthClient.SessionSecrets secrets) implements Reply {}
 

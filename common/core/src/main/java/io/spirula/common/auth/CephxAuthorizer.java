@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * Authenticates a client to a service by cephx: sends the ticket, answers the service's challenge and checks the
  * service's reply. Ceph: CephXAuthorizer.
  */
-final class CephxAuthorizer implements AuthClient.Exchange {
+final class CephxAuthorizer implements AuthClient.ClientAuthHandshake {
     private final Bytes ticketPart;
     private final CryptoKey sessionKey;
     private final long nonce;

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Checks the authorizer of one accepted connection: first the ticket, then the answer to a challenge. With the
  * authentication method {@code none}, there is nothing to check. Ceph: cephx_verify_authorizer.
  */
-final class CephxAuthorizerVerifier implements AuthServer.Exchange {
+final class CephxAuthorizerVerifier implements AuthServer.ServerAuthHandshake {
     private final EntityType service;
-    private final ServiceKeys keys;
+    private final TicketSecretSource keys;
     private final boolean unsealed;
     private final RandomGenerator random;
     private ConnectionMode mode = ConnectionMode.CRC;
@@ -28,7 +28,7 @@ final class CephxAuthorizerVerifier implements AuthServer.Exchange {
      *
      * @param service the service whose tickets are valid here; the tickets of other services contain other capabilities
      */
-    CephxAuthorizerVerifier(EntityType service, ServiceKeys keys, boolean unsealed, RandomGenerator random) {
+    CephxAuthorizerVerifier(EntityType service, TicketSecretSource keys, boolean unsealed, RandomGenerator random) {
         this.unsealed = unsealed;
         this.service = service;
         this.keys = keys;
@@ -45,7 +45,7 @@ final class CephxAuthorizerVerifier implements AuthServer.Exchange {
      * @throws MalformedInput if the ticket has been altered, or has another global id than the authorizer
      */
     static @Nullable DecodedAuthorizer read(
-            Decoder in, ServiceKeys keys, EntityType expectedService, boolean unsealed) {
+            Decoder in, TicketSecretSource keys, EntityType expectedService, boolean unsealed) {
         in.u8();
         long globalId = in.u64();
         EntityType service = EntityType.of(in.i32());
@@ -99,7 +99,7 @@ final class CephxAuthorizerVerifier implements AuthServer.Exchange {
         if (!challenged) {
             challenged = true;
             challenge = random.nextLong();
-            return new Reply.More(sessionKey.seal(
+            return new Reply.NeedsMoreData(sessionKey.seal(
                     KeyUsage.AUTHORIZE_CHALLENGE, random, out -> out.u8(1).u64(challenge)));
         }
         if (!shown.haveChallenge() || shown.challengePlusOne() != challenge + 1) {

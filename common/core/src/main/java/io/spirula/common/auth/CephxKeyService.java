@@ -27,20 +27,20 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
      *
      * @param newId whether the global id was just assigned, so that the client has no earlier ticket for it
      */
-    record Login(EntityName name, long globalId, boolean newId, long serverChallenge) {}
+    record ClaimedIdentity(EntityName name, long globalId, boolean newId, long serverChallenge) {}
 
     /** A client's request to log in. Ceph: CephXAuthenticate. */
-    private record Authenticate(
+    private record AuthenticateRequest(
             long clientChallenge, long proof, TicketBlob oldTicket, int otherKeys, boolean oldTicketMayBeOmitted) {
-        static Authenticate decode(Decoder in) {
+        static AuthenticateRequest decode(Decoder in) {
             int version = in.u8();
-            return new Authenticate(
+            return new AuthenticateRequest(
                     in.u64(), in.u64(), in.get(TicketBlob.CODEC), version >= 2 ? in.i32() : 0, version < 3);
         }
     }
 
     /** Handles a client's initial cephx login (CEPHX_GET_AUTH_SESSION_KEY), which is part of the msgr2 handshake. */
-    Reply logIn(Login login, Bytes payload, ConnectionMode mode) {
+    Reply logIn(ClaimedIdentity login, Bytes payload, ConnectionMode mode) {
         Decoder in = new Decoder(payload);
         if (in.u16() != Cephx.GET_AUTH_SESSION_KEY) {
             return new Reply.Denied(Errno.EACCES, "a cephx request before the login");
@@ -57,11 +57,12 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
         int type = in.u16();
         return switch (type) {
             case Cephx.GET_AUTH_SESSION_KEY -> {
-                Login login = new Login(peer.name(), peer.globalId(), false, peer.serverChallenge());
+                ClaimedIdentity login =
+                        new ClaimedIdentity(peer.name(), peer.globalId(), false, peer.serverChallenge());
                 yield switch (authenticate(login, in, null)) {
                     case Reply.Done done -> new RenewalReply(0, done.payload());
                     case Reply.Denied denied -> new RenewalReply(-denied.errno(), Bytes.EMPTY);
-                    case Reply.More more -> throw new IllegalStateException("a login needs only one reply");
+                    case Reply.NeedsMoreData more -> throw new IllegalStateException("a login needs only one reply");
                 };
             }
             case Cephx.GET_PRINCIPAL_SESSION_KEY -> serviceTickets(peer, in);
@@ -75,8 +76,8 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
         };
     }
 
-    private Reply authenticate(Login login, Decoder in, @Nullable Bytes connectionSecret) {
-        Authenticate request = Authenticate.decode(in);
+    private Reply authenticate(ClaimedIdentity login, Decoder in, @Nullable Bytes connectionSecret) {
+        AuthenticateRequest request = AuthenticateRequest.decode(in);
         EntityAuth auth = keyServer.findAllowed(login.name);
         if (auth == null) {
             return new Reply.Denied(
@@ -135,7 +136,12 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
      * tickets for the other services that the client has requested.
      */
     private void writeExtras(
-            Encoder out, Login login, EntityAuth auth, CryptoKey sessionKey, int otherKeys, @Nullable Bytes secret) {
+            Encoder out,
+            ClaimedIdentity login,
+            EntityAuth auth,
+            CryptoKey sessionKey,
+            int otherKeys,
+            @Nullable Bytes secret) {
         if (secret == null) {
             out.bytes(Bytes.EMPTY);
         } else {
@@ -154,7 +160,7 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
      * Returns the session key of the client's earlier ticket. Returns null if the ticket does not prove that the global
      * id belongs to the client.
      */
-    private @Nullable CryptoKey oldSessionKey(Login login, Authenticate request) {
+    private @Nullable CryptoKey oldSessionKey(ClaimedIdentity login, AuthenticateRequest request) {
         CryptoKey secret = keyServer.serviceSecret(EntityType.AUTH, request.oldTicket.secretId());
         if (request.oldTicket.blob().isEmpty() || secret == null) {
             return null;

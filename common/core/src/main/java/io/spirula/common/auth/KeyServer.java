@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The leading monitor calls {@link #dueRotation} regularly and proposes the result. Every monitor passes committed
  * secrets to {@link #setRotating}.
  */
-public final class KeyServer implements ServiceKeys {
+public final class KeyServer implements TicketSecretSource {
     private static final EntityName MON_KEY = new EntityName(EntityType.MON, "");
 
     private final Function<EntityName, @Nullable EntityAuth> entities;

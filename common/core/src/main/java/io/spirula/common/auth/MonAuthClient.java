@@ -16,7 +16,7 @@ public record MonAuthClient(AuthSettings settings, EntityName name, KeyServer ke
         implements AuthClient {
 
     @Override
-    public Exchange begin(EntityType peerType) {
+    public ClientAuthHandshake begin(EntityType peerType) {
         if (peerType != EntityType.MON) {
             throw new AuthException(Errno.EACCES, "a monitor opens connections to monitors only");
         }

@@ -47,8 +47,8 @@ public final class MonAuthServer implements AuthServer {
     }
 
     @Override
-    public Exchange begin(EntityType peerType) {
-        return new MonExchange();
+    public ServerAuthHandshake begin(EntityType peerType) {
+        return new MonAuthHandshake();
     }
 
     /** Handles the payload of an MAuth on an established session. Ceph: AuthMonitor::prep_auth. */
@@ -67,10 +67,11 @@ public final class MonAuthServer implements AuthServer {
      */
     public record RenewalReply(int result, Bytes payload) {}
 
-    private final class MonExchange implements Exchange {
+    private final class MonAuthHandshake implements ServerAuthHandshake {
         private ConnectionMode mode = ConnectionMode.CRC;
-        private final Exchange authorizer = new CephxAuthorizerVerifier(EntityType.MON, keyServer, false, random);
-        private CephxKeyService.@Nullable Login login;
+        private final ServerAuthHandshake authorizer =
+                new CephxAuthorizerVerifier(EntityType.MON, keyServer, false, random);
+        private CephxKeyService.@Nullable ClaimedIdentity login;
 
         @Override
         public Reply request(AuthMethod method, ConnectionMode chosen, Bytes payload) {
@@ -96,8 +97,8 @@ public final class MonAuthServer implements AuthServer {
                         AuthClient.SessionSecrets.NOTHING);
             }
             long challenge = nonZero();
-            login = new CephxKeyService.Login(name, globalId, claimed == 0, challenge);
-            return new Reply.More(new Encoder().u8(1).u64(challenge).toBytes());
+            login = new CephxKeyService.ClaimedIdentity(name, globalId, claimed == 0, challenge);
+            return new Reply.NeedsMoreData(new Encoder().u8(1).u64(challenge).toBytes());
         }
 
         private long nonZero() {

@@ -7,7 +7,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The rotating secrets of a daemon's own service, as last fetched from a monitor. Ceph: RotatingKeyRing. */
-public final class RotatingKeyRing implements ServiceKeys {
+public final class RotatingKeyRing implements TicketSecretSource {
     /**
      * The time that a daemon waits after its current rotating secret has expired before it requests new secrets, so
      * that the monitors have time to create them. The wait is at most a quarter of the secrets' lifetime.

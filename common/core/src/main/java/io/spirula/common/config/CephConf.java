@@ -34,12 +34,12 @@ public final class CephConf {
 
     private final String source;
     private final Map<String, Map<String, String>> sections = new LinkedHashMap<>();
-    private final List<ConfParser.Line> lines;
+    private final List<ConfParser.OptionOrSectionLine> lines;
 
-    private CephConf(String source, List<ConfParser.Line> lines) {
+    private CephConf(String source, List<ConfParser.OptionOrSectionLine> lines) {
         this.lines = lines;
         this.source = source;
-        for (ConfParser.Line line : lines) {
+        for (ConfParser.OptionOrSectionLine line : lines) {
             var section = sections.computeIfAbsent(line.section(), name -> new LinkedHashMap<>());
             if (!line.key().isEmpty()) {
                 section.remove(line.key());

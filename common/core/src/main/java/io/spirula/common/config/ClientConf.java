@@ -1,7 +1,7 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.LIVE;
-import static io.spirula.common.config.Option.Effect.LOCAL;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
+import static io.spirula.common.config.Option.SupportLevel.LOCAL;
 import static io.spirula.common.config.OptionType.FLOAT;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SECS;
@@ -12,7 +12,7 @@ import java.time.Duration;
 
 /** Declares the configuration options of clients, in alphabetical order. */
 public final class ClientConf {
-    static final SettingGroup ALL = new SettingGroup("Clients", LOCAL);
+    static final SettingDeclarations ALL = new SettingDeclarations("Clients", LOCAL);
 
     public static final Setting<Duration> CLIENT_MOUNT_TIMEOUT = ALL.seconds("client_mount_timeout", SECS, 300)
             .services("mds_client")

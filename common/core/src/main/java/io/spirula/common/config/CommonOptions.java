@@ -51,7 +51,7 @@ public record CommonOptions(Config config, List<String> rest) {
     private static final class Parser {
         private final ArgumentReader words;
         private final ProgramKind kind;
-        private final ConfigArguments options;
+        private final ConfigArgumentParser options;
         private final List<String> rest = new ArrayList<>();
         private EntityType type;
         private String id;
@@ -63,7 +63,7 @@ public record CommonOptions(Config config, List<String> rest) {
             this.type = type;
             this.kind = kind;
             id = type == EntityType.CLIENT ? "admin" : "";
-            options = new ConfigArguments(words);
+            options = new ConfigArgumentParser(words);
         }
 
         CommonOptions parse(Map<String, String> environment) {

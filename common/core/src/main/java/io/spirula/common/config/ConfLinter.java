@@ -1,6 +1,6 @@
 package io.spirula.common.config;
 
-import io.spirula.common.config.ConfParser.Line;
+import io.spirula.common.config.ConfParser.OptionOrSectionLine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,12 +35,12 @@ record ConfLinter(String source, boolean isStrict) {
     /**
      * Returns the warnings for all section headings, and for the options in the sections that {@code matters} accepts.
      */
-    List<String> of(List<Line> lines, Predicate<String> matters) {
-        Map<List<String>, Line> last = new HashMap<>();
+    List<String> of(List<OptionOrSectionLine> lines, Predicate<String> matters) {
+        Map<List<String>, OptionOrSectionLine> last = new HashMap<>();
         lines.forEach(line -> last.put(List.of(line.section(), line.key()), line));
         List<String> messages = new ArrayList<>();
-        for (Line line : lines) {
-            Line later = last.getOrDefault(List.of(line.section(), line.key()), line);
+        for (OptionOrSectionLine line : lines) {
+            OptionOrSectionLine later = last.getOrDefault(List.of(line.section(), line.key()), line);
             String message = null;
             if (line.key().isEmpty()) {
                 message = heading(line.section());
@@ -83,7 +83,7 @@ record ConfLinter(String source, boolean isStrict) {
             if (option.type().isNumber() || !value.isEmpty() && !value.contains("$") && hasRule(option)) {
                 option.normalized(value);
             }
-            return isStrict && option.effect() == Option.Effect.TUNING ? OptionSupportCheck.remark(key) : null;
+            return isStrict && option.effect() == Option.SupportLevel.TUNING ? OptionSupportCheck.remark(key) : null;
         } catch (InvalidOptionValue e) {
             return key + " = " + value + " is invalid (" + e.getMessage() + "): write " + expected(option);
         }

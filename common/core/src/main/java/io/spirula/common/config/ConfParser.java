@@ -23,7 +23,7 @@ final class ConfParser {
      *
      * @param key empty for a heading
      */
-    record Line(int number, String section, String key, String value) {}
+    record OptionOrSectionLine(int number, String section, String key, String value) {}
 
     ConfParser(String text, String source) {
         this.text = text;
@@ -35,16 +35,16 @@ final class ConfParser {
      *
      * @throws ConfigException if a line is invalid; the message names it
      */
-    List<Line> parse() {
-        List<Line> lines = new ArrayList<>();
+    List<OptionOrSectionLine> parse() {
+        List<OptionOrSectionLine> lines = new ArrayList<>();
         String section = "global";
         while (skipEmptyLines()) {
             int number = currentLine();
             if (peek() == '[') {
                 section = heading();
-                lines.add(new Line(number, section, "", ""));
+                lines.add(new OptionOrSectionLine(number, section, "", ""));
             } else {
-                lines.add(new Line(number, section, key(), value()));
+                lines.add(new OptionOrSectionLine(number, section, key(), value()));
             }
             endLine();
         }

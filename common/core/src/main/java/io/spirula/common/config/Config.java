@@ -172,8 +172,8 @@ public final class Config {
     }
 
     /**
-     * Runs {@code task} whenever the value of any option changes. Use {@link LiveSettings} for objects that are created
-     * from options.
+     * Runs {@code task} whenever the value of any option changes. Use {@link ConfigDerivedValue} for objects that are
+     * created from options.
      */
     void observe(Runnable task) {
         observers.add(new Observer(Set.of(), task));

@@ -1,8 +1,8 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.AT_START;
-import static io.spirula.common.config.Option.Effect.LIVE;
-import static io.spirula.common.config.Option.Effect.LOCAL;
+import static io.spirula.common.config.Option.SupportLevel.AT_START;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
+import static io.spirula.common.config.Option.SupportLevel.LOCAL;
 import static io.spirula.common.config.OptionType.ADDR;
 import static io.spirula.common.config.OptionType.ADDRVEC;
 import static io.spirula.common.config.OptionType.FLOAT;
@@ -13,7 +13,7 @@ import java.time.Duration;
 
 /** Declares the configuration options that all programs share, in alphabetical order. */
 public final class GlobalConf {
-    static final SettingGroup ALL = new SettingGroup("All programs", LIVE);
+    static final SettingDeclarations ALL = new SettingDeclarations("All programs", LIVE);
 
     public static final Setting<String> ADMIN_SOCKET = ALL.text("admin_socket", "")
             .forDaemons("$run_dir/$cluster-$name.asok")

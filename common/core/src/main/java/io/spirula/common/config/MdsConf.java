@@ -1,7 +1,7 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.AT_START;
-import static io.spirula.common.config.Option.Effect.LIVE;
+import static io.spirula.common.config.Option.SupportLevel.AT_START;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SIZE;
 import static io.spirula.common.config.OptionType.UINT;
@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** Declares the configuration options of metadata servers, in alphabetical order. */
 public final class MdsConf {
-    static final SettingGroup ALL = new SettingGroup("Metadata servers", AT_START);
+    static final SettingDeclarations ALL = new SettingDeclarations("Metadata servers", AT_START);
 
     public static final Setting<Boolean> MDS_ALLOW_TRANSLATED_ADDRESSES = ALL.bool(
                     "mds_allow_translated_addresses", false)

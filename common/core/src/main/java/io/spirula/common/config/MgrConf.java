@@ -1,7 +1,7 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.AT_START;
-import static io.spirula.common.config.Option.Effect.LIVE;
+import static io.spirula.common.config.Option.SupportLevel.AT_START;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SECS;
 import static io.spirula.common.config.OptionType.UINT;
@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** Declares the configuration options of the manager, in alphabetical order. */
 public final class MgrConf {
-    static final SettingGroup ALL = new SettingGroup("The manager", LIVE);
+    static final SettingDeclarations ALL = new SettingDeclarations("The manager", LIVE);
 
     public static final Setting<Boolean> MGR_BALANCER_ACTIVE =
             ALL.bool("mgr/balancer/active", true).flags("runtime").about("balance the placement groups automatically");

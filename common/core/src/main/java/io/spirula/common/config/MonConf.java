@@ -1,8 +1,8 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.AT_START;
-import static io.spirula.common.config.Option.Effect.LIVE;
-import static io.spirula.common.config.Option.Effect.LOCAL;
+import static io.spirula.common.config.Option.SupportLevel.AT_START;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
+import static io.spirula.common.config.Option.SupportLevel.LOCAL;
 import static io.spirula.common.config.OptionType.FLOAT;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SECS;
@@ -13,7 +13,7 @@ import java.time.Duration;
 
 /** Declares the configuration options of monitors and the defaults for new pools, in alphabetical order. */
 public final class MonConf {
-    static final SettingGroup ALL = new SettingGroup("Monitors and new pools", LIVE);
+    static final SettingDeclarations ALL = new SettingDeclarations("Monitors and new pools", LIVE);
 
     public static final Setting<Double> MON_ACCEPT_TIMEOUT_FACTOR = ALL.real("mon_accept_timeout_factor", 2)
             .services("mon")

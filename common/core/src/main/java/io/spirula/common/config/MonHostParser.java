@@ -40,7 +40,7 @@ public final class MonHostParser {
      * Returns the addresses of each monitor for both protocols. A host name with several addresses stands for several
      * monitors.
      */
-    public static List<EntityAddrs> all(String text, NameService names) {
+    public static List<EntityAddrs> all(String text, DnsNameService names) {
         return entries(text, names).stream().flatMap(List::stream).distinct().toList();
     }
 
@@ -63,7 +63,7 @@ public final class MonHostParser {
     }
 
     /** Returns, for each entry of a {@code mon_host} value, the monitors that it resolves to. */
-    private static List<List<EntityAddrs>> entries(String text, NameService names) {
+    private static List<List<EntityAddrs>> entries(String text, DnsNameService names) {
         List<List<EntityAddrs>> monitors = new ArrayList<>();
         for (String group : groups(text)) {
             // The n-th monitor has the n-th address of each name in the entry.
@@ -110,7 +110,7 @@ public final class MonHostParser {
         return group.startsWith("[") && group.endsWith("]") && (group.startsWith("[v") || group.contains(","));
     }
 
-    private static void addAddresses(String address, NameService names, List<List<EntityAddr>> into) {
+    private static void addAddresses(String address, DnsNameService names, List<List<EntityAddr>> into) {
         EntityAddr.Kind kind = address.startsWith("v1:")
                 ? EntityAddr.Kind.LEGACY
                 : address.startsWith("v2:") ? EntityAddr.Kind.MSGR2 : EntityAddr.Kind.ANY;

@@ -29,10 +29,10 @@ public record Option(
         List<String> flags,
         List<String> seeAlso,
         String description,
-        Effect effect) {
+        SupportLevel effect) {
 
     /** The effect of an option in Spirula. Ceph's flags describe its effect in upstream programs. */
-    public enum Effect {
+    public enum SupportLevel {
         /** A running daemon applies changes of the option, if {@link #canUpdateAtRuntime} permits them. */
         LIVE,
         /** A daemon reads the option once at startup, from local sources or from the monitors. */
@@ -58,14 +58,14 @@ public record Option(
 
     /** Returns whether this option is read only from local sources, so that a value from the monitors is ignored. */
     public boolean isLocal() {
-        return effect == Effect.LOCAL || isNoMonUpdate();
+        return effect == SupportLevel.LOCAL || isNoMonUpdate();
     }
 
     /** Returns whether a daemon must restart to apply a new value of this option from the monitors. */
     public boolean needsRestart() {
         return !isLocal()
-                && (effect == Effect.AT_START
-                        || effect == Effect.LIVE && !canUpdateAtRuntime() && !name.startsWith("mgr/"));
+                && (effect == SupportLevel.AT_START
+                        || effect == SupportLevel.LIVE && !canUpdateAtRuntime() && !name.startsWith("mgr/"));
     }
 
     /**

@@ -17,18 +17,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class OptionSupportCheck {
     private static final Logger LOG = LoggerFactory.getLogger(OptionSupportCheck.class);
-    private static final Map<String, Guarantee> PROMISES = load();
+    private static final Map<String, UnkeptGuaranteeRule> PROMISES = load();
 
-    private record Guarantee(String daemon, String keptValues, String advice) {}
+    private record UnkeptGuaranteeRule(String daemon, String keptValues, String advice) {}
 
     private OptionSupportCheck() {}
 
-    private static Map<String, Guarantee> load() {
-        Map<String, Guarantee> all = new HashMap<>();
+    private static Map<String, UnkeptGuaranteeRule> load() {
+        Map<String, UnkeptGuaranteeRule> all = new HashMap<>();
         for (String line : OptionTable.read("promises.tsv").lines().toList()) {
             if (!line.startsWith("#")) {
                 String[] columns = line.split("\t", -1);
-                all.put(columns[0], new Guarantee(columns[1], columns[2], columns[3]));
+                all.put(columns[0], new UnkeptGuaranteeRule(columns[1], columns[2], columns[3]));
             }
         }
         return all;
@@ -40,7 +40,7 @@ public final class OptionSupportCheck {
         if (option != null && option.cannotUse(value)) {
             return "Spirula does not support this value of " + name + ": give a finite number";
         }
-        Guarantee promise = PROMISES.get(name);
+        UnkeptGuaranteeRule promise = PROMISES.get(name);
         return promise == null || normalized(name, value).matches(promise.keptValues)
                 ? null
                 : "Spirula does not support this value of " + name + ": " + promise.advice;
@@ -61,7 +61,7 @@ public final class OptionSupportCheck {
      */
     public static String remark(String name) {
         Option option = OptionTable.find(name);
-        if (option == null || option.effect() == Option.Effect.TUNING) {
+        if (option == null || option.effect() == Option.SupportLevel.TUNING) {
             return name + " has no effect on Spirula's programs";
         }
         if (option.isLocal()) {
@@ -77,7 +77,7 @@ public final class OptionSupportCheck {
      * there. Otherwise returns an empty string. A restart does not help, because it discards the change.
      */
     public static String remarkAtRuntime(Option option) {
-        if (option.effect() == Option.Effect.CLIENT) {
+        if (option.effect() == Option.SupportLevel.CLIENT) {
             return option.name() + " is an option of clients, not of this daemon";
         }
         return option.needsRestart()
@@ -92,7 +92,7 @@ public final class OptionSupportCheck {
      */
     public static void atStart(EntityType daemon, Map<String, String> values) {
         values.forEach((name, value) -> {
-            Guarantee promise = PROMISES.get(name);
+            UnkeptGuaranteeRule promise = PROMISES.get(name);
             String refusal = refusal(name, value);
             if (promise != null
                     && refusal != null
@@ -119,6 +119,6 @@ public final class OptionSupportCheck {
     /** Returns whether an option has no effect, whatever its value. */
     public static boolean hasNoEffect(String name) {
         Option option = OptionTable.find(name);
-        return option == null ? !ConfLinter.UNLISTED.contains(name) : option.effect() == Option.Effect.TUNING;
+        return option == null ? !ConfLinter.UNLISTED.contains(name) : option.effect() == Option.SupportLevel.TUNING;
     }
 }

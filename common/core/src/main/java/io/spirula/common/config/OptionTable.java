@@ -33,7 +33,7 @@ public final class OptionTable {
 
     private static final Map<String, Option> FOUND = new ConcurrentHashMap<>(1024);
 
-    static final List<SettingGroup> GROUPS = List.of(
+    static final List<SettingDeclarations> GROUPS = List.of(
             GlobalConf.ALL,
             ClientConf.ALL,
             MonConf.ALL,
@@ -45,7 +45,7 @@ public final class OptionTable {
             RgwConf.ALL);
 
     static {
-        for (SettingGroup group : GROUPS) {
+        for (SettingDeclarations group : GROUPS) {
             for (Option option : group.options) {
                 FOUND.put(option.name(), option);
             }
@@ -116,7 +116,7 @@ public final class OptionTable {
                 list(columns[10]),
                 list(columns[11]),
                 "",
-                Option.Effect.valueOf(columns[1].toUpperCase(Locale.ROOT)));
+                Option.SupportLevel.valueOf(columns[1].toUpperCase(Locale.ROOT)));
     }
 
     private static List<String> list(String column) {

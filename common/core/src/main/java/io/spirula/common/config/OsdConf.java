@@ -1,8 +1,8 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.AT_START;
-import static io.spirula.common.config.Option.Effect.LIVE;
-import static io.spirula.common.config.Option.Effect.LOCAL;
+import static io.spirula.common.config.Option.SupportLevel.AT_START;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
+import static io.spirula.common.config.Option.SupportLevel.LOCAL;
 import static io.spirula.common.config.OptionType.FLOAT;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SIZE;
@@ -13,7 +13,7 @@ import java.time.Duration;
 
 /** Declares the configuration options of OSDs, in alphabetical order. */
 public final class OsdConf {
-    static final SettingGroup ALL = new SettingGroup("OSDs", LIVE);
+    static final SettingDeclarations ALL = new SettingDeclarations("OSDs", LIVE);
 
     public static final Setting<String> BLUESTORE_BLOCK_DB_PATH = ALL.text("bluestore_block_db_path", "")
             .level("dev")

@@ -1,6 +1,6 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.LIVE;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
 import static io.spirula.common.config.OptionType.FLOAT;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SIZE;
@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** Declares the configuration options for recovery, PG logs and mClock, in alphabetical order. */
 public final class RecoveryConf {
-    static final SettingGroup ALL = new SettingGroup("Recovery, PG logs and mClock", LIVE);
+    static final SettingDeclarations ALL = new SettingDeclarations("Recovery, PG logs and mClock", LIVE);
 
     public static final Setting<Long> OSD_ASYNC_RECOVERY_MIN_COST = ALL.integer(
                     "osd_async_recovery_min_cost", UINT, 100)

@@ -1,6 +1,6 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.AT_START;
+import static io.spirula.common.config.Option.SupportLevel.AT_START;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SIZE;
 import static io.spirula.common.config.OptionType.UINT;
@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /** Declares the configuration options of the S3 gateway, in alphabetical order. */
 public final class RgwConf {
-    static final SettingGroup ALL = new SettingGroup("The S3 gateway", AT_START);
+    static final SettingDeclarations ALL = new SettingDeclarations("The S3 gateway", AT_START);
 
     public static final Setting<String> RGW_ADMIN_ENTRY =
             ALL.text("rgw_admin_entry", "admin").services("rgw").about("first part of the path of the admin API");

@@ -1,6 +1,6 @@
 package io.spirula.common.config;
 
-import static io.spirula.common.config.Option.Effect.LIVE;
+import static io.spirula.common.config.Option.SupportLevel.LIVE;
 import static io.spirula.common.config.OptionType.FLOAT;
 import static io.spirula.common.config.OptionType.INT;
 import static io.spirula.common.config.OptionType.SIZE;
@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** Declares the configuration options for scrubs, in alphabetical order. */
 public final class ScrubConf {
-    static final SettingGroup ALL = new SettingGroup("Scrubs", LIVE);
+    static final SettingDeclarations ALL = new SettingDeclarations("Scrubs", LIVE);
 
     public static final Setting<Duration> OSD_DEEP_SCRUB_INTERVAL = ALL.seconds(
                     "osd_deep_scrub_interval", FLOAT, 604_800)

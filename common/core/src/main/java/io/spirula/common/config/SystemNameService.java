@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * deadline. Each runs on its own thread, because the resolver's calls cannot be interrupted. Ceph:
  * common/dns_resolve.cc.
  */
-public final class SystemNameService implements NameService {
+public final class SystemNameService implements DnsNameService {
     private static final Duration LONGEST = Duration.ofSeconds(30);
     private static final int MAX_RECORDS = 256;
 
@@ -60,15 +60,15 @@ public final class SystemNameService implements NameService {
 
     @Override
     public List<InetAddress> addresses(String host) {
-        if (LiteralNameService.isLiteral(host)) {
-            return new LiteralNameService().addresses(host);
+        if (IpLiteralOnlyNameService.isLiteral(host)) {
+            return new IpLiteralOnlyNameService().addresses(host);
         }
         return List.of(
                 inTime(host, () -> InetAddress.getAllByName(host), why -> "the name '" + host + "' has no address"));
     }
 
     @Override
-    public List<ServiceHost> services(String name) {
+    public List<SrvRecord> services(String name) {
         return inTime(name, () -> lookUp(name), why -> "DNS lookup of " + name + " failed: " + why);
     }
 
@@ -96,7 +96,7 @@ public final class SystemNameService implements NameService {
 
     /** Looks up a service by its name, then by its name within each search domain, as res_nsearch(3) does. */
     @SuppressWarnings("JdkObsolete") // JNDI accepts no other map.
-    private List<ServiceHost> lookUp(String name) throws NamingException {
+    private List<SrvRecord> lookUp(String name) throws NamingException {
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         environment.put(Context.PROVIDER_URL, servers);
@@ -109,7 +109,7 @@ public final class SystemNameService implements NameService {
             NamingException trouble = null;
             for (String full : names) {
                 try {
-                    List<ServiceHost> hosts = hosts(dns, full);
+                    List<SrvRecord> hosts = hosts(dns, full);
                     if (!hosts.isEmpty()) {
                         return hosts;
                     }
@@ -127,10 +127,10 @@ public final class SystemNameService implements NameService {
         }
     }
 
-    private static List<ServiceHost> hosts(DirContext dns, String service) throws NamingException {
-        List<ServiceHost> hosts = new ArrayList<>();
+    private static List<SrvRecord> hosts(DirContext dns, String service) throws NamingException {
+        List<SrvRecord> hosts = new ArrayList<>();
         for (String record : records(dns, service, "SRV")) {
-            ServiceHost host = service(dns, record);
+            SrvRecord host = service(dns, record);
             if (host != null) {
                 hosts.add(host);
             }
@@ -141,7 +141,7 @@ public final class SystemNameService implements NameService {
     /**
      * Parses a record {@code PRIORITY WEIGHT PORT TARGET}. Returns null if it is invalid or its target has no address.
      */
-    private static @Nullable ServiceHost service(DirContext dns, String record) throws NamingException {
+    private static @Nullable SrvRecord service(DirContext dns, String record) throws NamingException {
         String[] fields = record.split(" ");
         if (fields.length != 4) {
             return null;
@@ -149,13 +149,13 @@ public final class SystemNameService implements NameService {
         List<InetAddress> addresses = new ArrayList<>();
         for (String type : new String[] {"A", "AAAA"}) {
             for (String address : records(dns, fields[3], type)) {
-                addresses.addAll(new LiteralNameService().addresses(address));
+                addresses.addAll(new IpLiteralOnlyNameService().addresses(address));
             }
         }
         String target = fields[3].replaceFirst("\\.$", "");
         return addresses.isEmpty()
                 ? null
-                : new ServiceHost(
+                : new SrvRecord(
                         target,
                         addresses,
                         Integer.parseInt(fields[2]),

@@ -34,7 +34,7 @@ public final class Bytes implements Comparable<Bytes> {
     /** The array that contains the bytes; null if they are {@link #indirect}. */
     private final byte @Nullable [] array;
 
-    private final @Nullable IndirectBytes indirect;
+    private final @Nullable OffHeapOrScatteredBytes indirect;
     private final int offset;
     private final int size;
     private int hash;
@@ -48,7 +48,7 @@ public final class Bytes implements Comparable<Bytes> {
         indirect = null;
     }
 
-    Bytes(IndirectBytes indirect, int offset, int size, int @Nullable [] sums) {
+    Bytes(OffHeapOrScatteredBytes indirect, int offset, int size, int @Nullable [] sums) {
         this.indirect = indirect;
         this.offset = offset;
         this.size = size;
@@ -57,7 +57,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     @Nullable
-    IndirectBytes indirect() {
+    OffHeapOrScatteredBytes indirect() {
         return indirect;
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * retain the bytes while they send or write them. A caller that still needs the bytes afterwards must
  * {@linkplain #retain retain} them first; otherwise an access throws IllegalStateException.
  */
-public final class PooledBuffer extends IndirectBytes {
+public final class PooledBuffer extends OffHeapOrScatteredBytes {
     /**
      * The size in bytes of the pages whose checksums are cached. It equals the usual stripe unit of erasure-coded
      * pools.
@@ -55,7 +55,7 @@ public final class PooledBuffer extends IndirectBytes {
      * called.
      */
     public static void retain(Bytes bytes) {
-        IndirectBytes indirect = bytes.indirect();
+        OffHeapOrScatteredBytes indirect = bytes.indirect();
         if (indirect != null) {
             indirect.addUsers(1);
         }
@@ -63,7 +63,7 @@ public final class PooledBuffer extends IndirectBytes {
 
     /** Decrements the reference count that {@link #retain} incremented. A buffer returns to its pool at zero. */
     public static void release(Bytes bytes) {
-        IndirectBytes indirect = bytes.indirect();
+        OffHeapOrScatteredBytes indirect = bytes.indirect();
         if (indirect != null) {
             indirect.addUsers(-1);
         }
@@ -74,7 +74,7 @@ public final class PooledBuffer extends IndirectBytes {
      * {@code bytes}.
      */
     public static Bytes keep(Bytes bytes) {
-        IndirectBytes indirect = bytes.indirect();
+        OffHeapOrScatteredBytes indirect = bytes.indirect();
         if (indirect != null) {
             indirect.toArray();
         }

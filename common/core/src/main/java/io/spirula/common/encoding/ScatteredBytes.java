@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * A scatter-gather list: bytes that consist of ranges of other bytes, such as an object's data in its shards. Checksums
  * and socket writes do not concatenate the ranges. Any other access concatenates them once.
  */
-public final class ScatteredBytes extends IndirectBytes {
+public final class ScatteredBytes extends OffHeapOrScatteredBytes {
     /**
      * Receives one range of a scatter-gather list as a part of a {@linkplain PooledBuffer#view view}. The visitor may
      * change the view's position and limit.
      */
-    public interface Visitor {
+    public interface BufferRangeVisitor {
         void visit(ByteBuffer view, int from, int length);
     }
 
@@ -34,20 +34,20 @@ public final class ScatteredBytes extends IndirectBytes {
     /**
      * Enumerates the ranges of a scatter-gather list in order. Every call must yield the same ranges, on any thread.
      */
-    public interface RangeList {
+    public interface RangeEnumerator {
         void forEachRange(RangeConsumer consumer);
     }
 
     private final int size;
     private final List<Bytes> sources;
-    private final RangeList pieces;
+    private final RangeEnumerator pieces;
 
     /** The parts that {@link #join} concatenated; empty if this list was not created by a join. */
     final List<Bytes> parts;
 
     private volatile byte @Nullable [] joined;
 
-    private ScatteredBytes(int size, List<Bytes> sources, RangeList pieces, List<Bytes> parts) {
+    private ScatteredBytes(int size, List<Bytes> sources, RangeEnumerator pieces, List<Bytes> parts) {
         this.parts = parts;
         this.size = size;
         this.sources = sources;
@@ -58,7 +58,7 @@ public final class ScatteredBytes extends IndirectBytes {
      * Returns a scatter-gather view of ranges of {@code sources}. The lengths of the ranges must add up to
      * {@code size}.
      */
-    public static Bytes of(int size, List<Bytes> sources, RangeList pieces) {
+    public static Bytes of(int size, List<Bytes> sources, RangeEnumerator pieces) {
         return new ScatteredBytes(size, sources, pieces, List.of()).toBytes();
     }
 
@@ -72,7 +72,7 @@ public final class ScatteredBytes extends IndirectBytes {
             return parts.get(0);
         }
         List<Bytes> sources = new ArrayList<>();
-        List<RangeList> all = new ArrayList<>();
+        List<RangeEnumerator> all = new ArrayList<>();
         int size = 0;
         for (Bytes part : parts) {
             int first = sources.size();
@@ -95,7 +95,7 @@ public final class ScatteredBytes extends IndirectBytes {
     }
 
     /** Passes {@code bytes} to a visitor: range by range if they are scattered, and otherwise as one range. */
-    public static void visit(Bytes bytes, Visitor visitor) {
+    public static void visit(Bytes bytes, BufferRangeVisitor visitor) {
         if (bytes.indirect() instanceof ScatteredBytes scattered && scattered.joined == null) {
             scattered.visitPieces(visitor);
         } else {
@@ -123,15 +123,15 @@ public final class ScatteredBytes extends IndirectBytes {
         return new Bytes(Objects.requireNonNull(gathered.indirect()), 0, bytes.size(), bytes.sums());
     }
 
-    private void visitPieces(Visitor visitor) {
+    private void visitPieces(BufferRangeVisitor visitor) {
         visitSources((source, view, from, length) -> visitor.visit(view, from, length));
     }
 
-    private interface SourceVisitor {
+    private interface SourceRangeVisitor {
         void visit(Bytes source, ByteBuffer view, int from, int length);
     }
 
-    private void visitSources(SourceVisitor visitor) {
+    private void visitSources(SourceRangeVisitor visitor) {
         ByteBuffer[] views = new ByteBuffer[sources.size()];
         Arrays.setAll(views, i -> PooledBuffer.view(sources.get(i)));
         try {
@@ -168,7 +168,7 @@ public final class ScatteredBytes extends IndirectBytes {
     @Override
     void addUsers(int count) {
         for (Bytes source : sources) {
-            IndirectBytes indirect = source.indirect();
+            OffHeapOrScatteredBytes indirect = source.indirect();
             if (indirect != null) {
                 indirect.addUsers(count);
             }

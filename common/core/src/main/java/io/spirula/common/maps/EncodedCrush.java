@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushMapper;
-import io.spirula.crush.CrushWorkspace;
+import io.spirula.crush.CrushRuleExecutor;
 import io.spirula.crush.MalformedCrushMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ final class EncodedCrush {
      * Scratch memory of the CRUSH mapper that is kept for the next mapping, to save allocations; null while a thread
      * uses it. One is enough, because threads rarely map at the same time.
      */
-    private final AtomicReference<@Nullable CrushWorkspace> idle = new AtomicReference<>();
+    private final AtomicReference<@Nullable CrushRuleExecutor> idle = new AtomicReference<>();
 
     private EncodedCrush(Bytes encoded, CrushMap map) {
         this.encoded = encoded;
@@ -46,7 +46,7 @@ final class EncodedCrush {
     }
 
     int map(int rule, int x, int size, int[] result, int[] weights, long pool) {
-        CrushWorkspace workspace = idle.getAndSet(null);
+        CrushRuleExecutor workspace = idle.getAndSet(null);
         if (workspace == null) {
             workspace = mapper.newWorkspace();
         }

@@ -13,7 +13,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushFeatures;
 import io.spirula.crush.CrushMap;
-import io.spirula.crush.RuleConstraints;
+import io.spirula.crush.RulePlacementVerifier;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -206,9 +206,9 @@ public final class OsdMap extends OsdMapFields {
     /**
      * Returns the constraints that a pool's CRUSH rule imposes on the pool's upmaps, or null if the pool has no rule.
      */
-    public @Nullable RuleConstraints ruleConstraints(PgPool pool) {
+    public @Nullable RulePlacementVerifier ruleConstraints(PgPool pool) {
         int rule = ruleOf(pool);
-        return rule < 0 ? null : RuleConstraints.of(crushMap(), rule, pool.size());
+        return rule < 0 ? null : RulePlacementVerifier.of(crushMap(), rule, pool.size());
     }
 
     /**
@@ -313,7 +313,7 @@ public final class OsdMap extends OsdMapFields {
 
     /** Returns the oldest release whose clients can use this map after a change of its CRUSH map. */
     public CephRelease minCompatClient(CrushMap changed) {
-        return ClientFeatures.oldest(this, changed);
+        return RequiredClientFeatures.oldest(this, changed);
     }
 
     /** Returns the feature bits that daemons require of their peers because of this map, beyond those of msgr2.1. */

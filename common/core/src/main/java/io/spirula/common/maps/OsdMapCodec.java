@@ -53,27 +53,27 @@ final class OsdMapCodec {
 
     private static void encodeForClients(OsdMap m, Encoder o) {
         o.put(Uuid.CODEC, m.fsid).u32(m.epoch).time(m.created).time(m.modified);
-        o.put(OsdMapFieldCodecs.POOLS, m.pools)
-                .put(OsdMapFieldCodecs.POOL_NAMES, m.poolNames)
+        o.put(OsdMapCollectionCodecs.POOLS, m.pools)
+                .put(OsdMapCollectionCodecs.POOL_NAMES, m.poolNames)
                 .u32(m.poolMax);
         o.u32(m.flags).u32(m.osds.length);
-        column(o, m, OsdMapFieldCodecs.NUMBER, OsdMapEntry::state);
-        column(o, m, OsdMapFieldCodecs.NUMBER, OsdMapEntry::weight);
+        column(o, m, OsdMapCollectionCodecs.NUMBER, OsdMapEntry::state);
+        column(o, m, OsdMapCollectionCodecs.NUMBER, OsdMapEntry::weight);
         column(o, m, EntityAddrs.CODEC, OsdMapEntry::client);
-        o.put(OsdMapFieldCodecs.OSDS_BY_PG, m.pgTemp).put(OsdMapFieldCodecs.OSD_BY_PG, m.primaryTemp);
+        o.put(OsdMapCollectionCodecs.OSDS_BY_PG, m.pgTemp).put(OsdMapCollectionCodecs.OSD_BY_PG, m.primaryTemp);
         if (m.primaryAffinitySet) {
-            column(o, m, OsdMapFieldCodecs.NUMBER, OsdMapEntry::primaryAffinity);
+            column(o, m, OsdMapCollectionCodecs.NUMBER, OsdMapEntry::primaryAffinity);
         } else {
             o.u32(0);
         }
         o.bytes(m.crush.encoded);
-        o.put(OsdMapFieldCodecs.PROFILES, m.erasureCodeProfiles);
-        o.put(OsdMapFieldCodecs.OSDS_BY_PG, m.pgUpmap).put(OsdMapFieldCodecs.UPMAP_ITEMS, m.pgUpmapItems);
+        o.put(OsdMapCollectionCodecs.PROFILES, m.erasureCodeProfiles);
+        o.put(OsdMapCollectionCodecs.OSDS_BY_PG, m.pgUpmap).put(OsdMapCollectionCodecs.UPMAP_ITEMS, m.pgUpmapItems);
         o.u32(m.crushVersion);
-        o.put(OsdMapFieldCodecs.SNAPS, m.newRemovedSnaps).put(OsdMapFieldCodecs.SNAPS, m.newPurgedSnaps);
+        o.put(OsdMapCollectionCodecs.SNAPS, m.newRemovedSnaps).put(OsdMapCollectionCodecs.SNAPS, m.newPurgedSnaps);
         o.time(m.lastUpChange).time(m.lastInChange);
         if (clientVersion(m) >= CLIENT_VERSION_PRIMARIES) {
-            o.put(OsdMapFieldCodecs.OSD_BY_PG, m.pgUpmapPrimaries);
+            o.put(OsdMapCollectionCodecs.OSD_BY_PG, m.pgUpmapPrimaries);
         }
     }
 
@@ -88,8 +88,8 @@ final class OsdMapCodec {
         column(o, m, EntityAddrs.CODEC, OsdMapEntry::heartbeatFront);
         o.f32(m.nearfullRatio).f32(m.fullRatio).f32(m.backfillfullRatio);
         o.u8(m.requireMinCompatClient.number()).u8(m.requireOsdRelease.number());
-        o.put(OsdMapFieldCodecs.SNAPS, m.removedSnapsQueue);
-        o.put(OsdMapFieldCodecs.NUMBERS, m.crushNodeFlags).put(OsdMapFieldCodecs.NUMBERS, m.deviceClassFlags);
+        o.put(OsdMapCollectionCodecs.SNAPS, m.removedSnapsQueue);
+        o.put(OsdMapCollectionCodecs.NUMBERS, m.crushNodeFlags).put(OsdMapCollectionCodecs.NUMBERS, m.deviceClassFlags);
         int version = osdVersion(m);
         if (version >= OSD_VERSION_STRETCH) {
             o.put(StretchMode.IN_FULL_MAP, m.stretchMode);
@@ -141,30 +141,30 @@ final class OsdMapCodec {
         m.epoch = d.i32();
         m.created = d.time();
         m.modified = d.time();
-        m.pools = d.get(OsdMapFieldCodecs.POOLS);
-        m.poolNames = d.get(OsdMapFieldCodecs.POOL_NAMES);
+        m.pools = d.get(OsdMapCollectionCodecs.POOLS);
+        m.poolNames = d.get(OsdMapCollectionCodecs.POOL_NAMES);
         m.poolMax = d.i32();
         m.flags = d.i32();
         columns.count = d.i32();
-        columns.state = columns.of(d, OsdMapFieldCodecs.NUMBER);
-        columns.weight = columns.of(d, OsdMapFieldCodecs.NUMBER);
+        columns.state = columns.of(d, OsdMapCollectionCodecs.NUMBER);
+        columns.weight = columns.of(d, OsdMapCollectionCodecs.NUMBER);
         columns.client = columns.of(d, EntityAddrs.CODEC);
-        m.pgTemp = d.get(OsdMapFieldCodecs.OSDS_BY_PG);
-        m.primaryTemp = d.get(OsdMapFieldCodecs.OSD_BY_PG);
-        List<Integer> affinity = d.get(OsdMapFieldCodecs.OSDS);
+        m.pgTemp = d.get(OsdMapCollectionCodecs.OSDS_BY_PG);
+        m.primaryTemp = d.get(OsdMapCollectionCodecs.OSD_BY_PG);
+        List<Integer> affinity = d.get(OsdMapCollectionCodecs.OSDS);
         m.primaryAffinitySet = !affinity.isEmpty();
         columns.affinity = affinity;
         m.crush = EncodedCrush.of(d.bytes().compact());
-        m.erasureCodeProfiles = d.get(OsdMapFieldCodecs.PROFILES);
-        m.pgUpmap = d.get(OsdMapFieldCodecs.OSDS_BY_PG);
-        m.pgUpmapItems = d.get(OsdMapFieldCodecs.UPMAP_ITEMS);
+        m.erasureCodeProfiles = d.get(OsdMapCollectionCodecs.PROFILES);
+        m.pgUpmap = d.get(OsdMapCollectionCodecs.OSDS_BY_PG);
+        m.pgUpmapItems = d.get(OsdMapCollectionCodecs.UPMAP_ITEMS);
         m.crushVersion = d.i32();
-        m.newRemovedSnaps = d.get(OsdMapFieldCodecs.SNAPS);
-        m.newPurgedSnaps = d.get(OsdMapFieldCodecs.SNAPS);
+        m.newRemovedSnaps = d.get(OsdMapCollectionCodecs.SNAPS);
+        m.newPurgedSnaps = d.get(OsdMapCollectionCodecs.SNAPS);
         m.lastUpChange = d.time();
         m.lastInChange = d.time();
         if (version >= CLIENT_VERSION_PRIMARIES) {
-            m.pgUpmapPrimaries = d.get(OsdMapFieldCodecs.OSD_BY_PG);
+            m.pgUpmapPrimaries = d.get(OsdMapCollectionCodecs.OSD_BY_PG);
         }
         if (d.skipUnknownFields()) {
             m.unknownFields = "fields of version " + version + " of the OSD map's encoding";
@@ -190,9 +190,9 @@ final class OsdMapCodec {
         m.backfillfullRatio = d.f32();
         m.requireMinCompatClient = CephRelease.of(d.u8());
         m.requireOsdRelease = CephRelease.of(d.u8());
-        m.removedSnapsQueue = d.get(OsdMapFieldCodecs.SNAPS);
-        m.crushNodeFlags = d.get(OsdMapFieldCodecs.NUMBERS);
-        m.deviceClassFlags = d.get(OsdMapFieldCodecs.NUMBERS);
+        m.removedSnapsQueue = d.get(OsdMapCollectionCodecs.SNAPS);
+        m.crushNodeFlags = d.get(OsdMapCollectionCodecs.NUMBERS);
+        m.deviceClassFlags = d.get(OsdMapCollectionCodecs.NUMBERS);
         if (version >= OSD_VERSION_STRETCH) {
             m.stretchMode = d.get(StretchMode.IN_FULL_MAP);
         }

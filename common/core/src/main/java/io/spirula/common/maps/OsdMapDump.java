@@ -82,14 +82,14 @@ record OsdMapDump(OsdMap map, Formatter f) {
         f.putUnsigned("last_clean_begin", info.lastCleanBegin()).putUnsigned("last_clean_end", info.lastCleanEnd());
         f.putUnsigned("up_from", info.upFrom()).putUnsigned("up_thru", info.upThru());
         f.putUnsigned("down_at", info.downAt()).putUnsigned("lost_at", info.lostAt());
-        MapFormats.dump(f, "public_addrs", osd.client());
-        MapFormats.dump(f, "cluster_addrs", osd.cluster());
-        MapFormats.dump(f, "heartbeat_back_addrs", osd.heartbeatBack());
-        MapFormats.dump(f, "heartbeat_front_addrs", osd.heartbeatFront());
-        f.put("public_addr", MapFormats.legacy(osd.client()));
-        f.put("cluster_addr", MapFormats.legacy(osd.cluster()));
-        f.put("heartbeat_back_addr", MapFormats.legacy(osd.heartbeatBack()));
-        f.put("heartbeat_front_addr", MapFormats.legacy(osd.heartbeatFront()));
+        ClusterMapDumpFormats.dump(f, "public_addrs", osd.client());
+        ClusterMapDumpFormats.dump(f, "cluster_addrs", osd.cluster());
+        ClusterMapDumpFormats.dump(f, "heartbeat_back_addrs", osd.heartbeatBack());
+        ClusterMapDumpFormats.dump(f, "heartbeat_front_addrs", osd.heartbeatFront());
+        f.put("public_addr", ClusterMapDumpFormats.legacy(osd.client()));
+        f.put("cluster_addr", ClusterMapDumpFormats.legacy(osd.cluster()));
+        f.put("heartbeat_back_addr", ClusterMapDumpFormats.legacy(osd.heartbeatBack()));
+        f.put("heartbeat_front_addr", ClusterMapDumpFormats.legacy(osd.heartbeatFront()));
         f.array("state", () -> new TreeSet<>(OsdState.names(osd.state())).forEach(s -> f.put("state", s)));
     }
 

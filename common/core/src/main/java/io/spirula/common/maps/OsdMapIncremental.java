@@ -207,7 +207,7 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
         }
 
         public Builder putLastCleanInterval(int osd, int begin, int end) {
-            inc.newLastCleanInterval = with(inc.newLastCleanInterval, osd, new CleanInterval(begin, end));
+            inc.newLastCleanInterval = with(inc.newLastCleanInterval, osd, new OsdCleanInterval(begin, end));
             return this;
         }
 

@@ -49,37 +49,40 @@ final class OsdMapIncrementalCodec {
         o.u64(i.newPoolMax).u32(i.newFlags);
         o.bytes(i.fullMap).bytes(i.crush);
         o.u32(i.newMaxOsd);
-        o.put(OsdMapFieldCodecs.POOLS, i.newPools).put(OsdMapFieldCodecs.POOL_NAMES, i.newPoolNames);
+        o.put(OsdMapCollectionCodecs.POOLS, i.newPools).put(OsdMapCollectionCodecs.POOL_NAMES, i.newPoolNames);
         o.list(i.oldPools, (p, e) -> e.u64(p));
-        o.put(OsdMapFieldCodecs.ADDRS, i.newUpClient);
-        o.put(OsdMapFieldCodecs.NUMBERS, i.newState).put(OsdMapFieldCodecs.NUMBERS, i.newWeight);
-        o.put(OsdMapFieldCodecs.OSDS_BY_PG, i.newPgTemp).put(OsdMapFieldCodecs.OSD_BY_PG, i.newPrimaryTemp);
-        o.put(OsdMapFieldCodecs.NUMBERS, i.newPrimaryAffinity);
-        o.put(OsdMapFieldCodecs.PROFILES, i.newErasureCodeProfiles);
+        o.put(OsdMapCollectionCodecs.ADDRS, i.newUpClient);
+        o.put(OsdMapCollectionCodecs.NUMBERS, i.newState).put(OsdMapCollectionCodecs.NUMBERS, i.newWeight);
+        o.put(OsdMapCollectionCodecs.OSDS_BY_PG, i.newPgTemp).put(OsdMapCollectionCodecs.OSD_BY_PG, i.newPrimaryTemp);
+        o.put(OsdMapCollectionCodecs.NUMBERS, i.newPrimaryAffinity);
+        o.put(OsdMapCollectionCodecs.PROFILES, i.newErasureCodeProfiles);
         o.list(i.oldErasureCodeProfiles, (s, e) -> e.string(s));
-        o.put(OsdMapFieldCodecs.OSDS_BY_PG, i.newPgUpmap).put(OsdMapFieldCodecs.PGS, i.oldPgUpmap);
-        o.put(OsdMapFieldCodecs.UPMAP_ITEMS, i.newPgUpmapItems).put(OsdMapFieldCodecs.PGS, i.oldPgUpmapItems);
-        o.put(OsdMapFieldCodecs.SNAPS, i.newRemovedSnaps).put(OsdMapFieldCodecs.SNAPS, i.newPurgedSnaps);
+        o.put(OsdMapCollectionCodecs.OSDS_BY_PG, i.newPgUpmap).put(OsdMapCollectionCodecs.PGS, i.oldPgUpmap);
+        o.put(OsdMapCollectionCodecs.UPMAP_ITEMS, i.newPgUpmapItems).put(OsdMapCollectionCodecs.PGS, i.oldPgUpmapItems);
+        o.put(OsdMapCollectionCodecs.SNAPS, i.newRemovedSnaps).put(OsdMapCollectionCodecs.SNAPS, i.newPurgedSnaps);
         o.time(i.newLastUpChange).time(i.newLastInChange);
         if (clientVersion(i) >= CLIENT_VERSION_PRIMARIES) {
-            o.put(OsdMapFieldCodecs.OSD_BY_PG, i.newPgUpmapPrimaries).put(OsdMapFieldCodecs.PGS, i.oldPgUpmapPrimaries);
+            o.put(OsdMapCollectionCodecs.OSD_BY_PG, i.newPgUpmapPrimaries)
+                    .put(OsdMapCollectionCodecs.PGS, i.oldPgUpmapPrimaries);
         }
     }
 
     private static void encodeForOsds(OsdMapIncremental i, Encoder o) {
-        o.put(OsdMapFieldCodecs.ADDRS, i.newHbBackUp);
-        o.put(OsdMapFieldCodecs.NUMBERS, i.newUpThru).put(OsdMapFieldCodecs.INTERVALS, i.newLastCleanInterval);
-        o.put(OsdMapFieldCodecs.NUMBERS, i.newLost);
+        o.put(OsdMapCollectionCodecs.ADDRS, i.newHbBackUp);
+        o.put(OsdMapCollectionCodecs.NUMBERS, i.newUpThru)
+                .put(OsdMapCollectionCodecs.INTERVALS, i.newLastCleanInterval);
+        o.put(OsdMapCollectionCodecs.NUMBERS, i.newLost);
         BlocklistAddrOrder.encode(i.newBlocklist, o);
         o.list(i.oldBlocklist, (a, e) -> e.put(EntityAddr.CODEC, a));
-        o.put(OsdMapFieldCodecs.ADDRS, i.newUpCluster);
+        o.put(OsdMapCollectionCodecs.ADDRS, i.newUpCluster);
         o.string(i.clusterSnapshot);
-        o.put(OsdMapFieldCodecs.UUIDS, i.newUuid).put(OsdMapFieldCodecs.XINFOS, i.newXinfo);
-        o.put(OsdMapFieldCodecs.ADDRS, i.newHbFrontUp);
+        o.put(OsdMapCollectionCodecs.UUIDS, i.newUuid).put(OsdMapCollectionCodecs.XINFOS, i.newXinfo);
+        o.put(OsdMapCollectionCodecs.ADDRS, i.newHbFrontUp);
         o.u64(i.encodeFeatures);
         o.f32(i.newNearfullRatio).f32(i.newFullRatio).f32(i.newBackfillfullRatio);
         o.u8(i.newRequireMinCompatClient.number()).u8(i.newRequireOsdRelease.number());
-        o.put(OsdMapFieldCodecs.NUMBERS, i.newCrushNodeFlags).put(OsdMapFieldCodecs.NUMBERS, i.newDeviceClassFlags);
+        o.put(OsdMapCollectionCodecs.NUMBERS, i.newCrushNodeFlags)
+                .put(OsdMapCollectionCodecs.NUMBERS, i.newDeviceClassFlags);
         int version = osdVersion(i);
         if (version >= OSD_VERSION_STRETCH) {
             o.bool(i.newStretchMode != null);
@@ -116,28 +119,28 @@ final class OsdMapIncrementalCodec {
         i.fullMap = d.bytes().compact();
         i.crush = d.bytes().compact();
         i.newMaxOsd = d.i32();
-        i.newPools = d.get(OsdMapFieldCodecs.POOLS);
-        i.newPoolNames = d.get(OsdMapFieldCodecs.POOL_NAMES);
+        i.newPools = d.get(OsdMapCollectionCodecs.POOLS);
+        i.newPoolNames = d.get(OsdMapCollectionCodecs.POOL_NAMES);
         i.oldPools = SortedCollections.set(d, 8, Decoder::u64);
-        i.newUpClient = d.get(OsdMapFieldCodecs.ADDRS);
-        i.newState = d.get(OsdMapFieldCodecs.NUMBERS);
-        i.newWeight = d.get(OsdMapFieldCodecs.NUMBERS);
-        i.newPgTemp = d.get(OsdMapFieldCodecs.OSDS_BY_PG);
-        i.newPrimaryTemp = d.get(OsdMapFieldCodecs.OSD_BY_PG);
-        i.newPrimaryAffinity = d.get(OsdMapFieldCodecs.NUMBERS);
-        i.newErasureCodeProfiles = d.get(OsdMapFieldCodecs.PROFILES);
+        i.newUpClient = d.get(OsdMapCollectionCodecs.ADDRS);
+        i.newState = d.get(OsdMapCollectionCodecs.NUMBERS);
+        i.newWeight = d.get(OsdMapCollectionCodecs.NUMBERS);
+        i.newPgTemp = d.get(OsdMapCollectionCodecs.OSDS_BY_PG);
+        i.newPrimaryTemp = d.get(OsdMapCollectionCodecs.OSD_BY_PG);
+        i.newPrimaryAffinity = d.get(OsdMapCollectionCodecs.NUMBERS);
+        i.newErasureCodeProfiles = d.get(OsdMapCollectionCodecs.PROFILES);
         i.oldErasureCodeProfiles = d.list(4, Decoder::string);
-        i.newPgUpmap = d.get(OsdMapFieldCodecs.OSDS_BY_PG);
-        i.oldPgUpmap = d.get(OsdMapFieldCodecs.PGS);
-        i.newPgUpmapItems = d.get(OsdMapFieldCodecs.UPMAP_ITEMS);
-        i.oldPgUpmapItems = d.get(OsdMapFieldCodecs.PGS);
-        i.newRemovedSnaps = d.get(OsdMapFieldCodecs.SNAPS);
-        i.newPurgedSnaps = d.get(OsdMapFieldCodecs.SNAPS);
+        i.newPgUpmap = d.get(OsdMapCollectionCodecs.OSDS_BY_PG);
+        i.oldPgUpmap = d.get(OsdMapCollectionCodecs.PGS);
+        i.newPgUpmapItems = d.get(OsdMapCollectionCodecs.UPMAP_ITEMS);
+        i.oldPgUpmapItems = d.get(OsdMapCollectionCodecs.PGS);
+        i.newRemovedSnaps = d.get(OsdMapCollectionCodecs.SNAPS);
+        i.newPurgedSnaps = d.get(OsdMapCollectionCodecs.SNAPS);
         i.newLastUpChange = d.time();
         i.newLastInChange = d.time();
         if (version >= CLIENT_VERSION_PRIMARIES) {
-            i.newPgUpmapPrimaries = d.get(OsdMapFieldCodecs.OSD_BY_PG);
-            i.oldPgUpmapPrimaries = d.get(OsdMapFieldCodecs.PGS);
+            i.newPgUpmapPrimaries = d.get(OsdMapCollectionCodecs.OSD_BY_PG);
+            i.oldPgUpmapPrimaries = d.get(OsdMapCollectionCodecs.PGS);
         }
         if (d.skipUnknownFields()) {
             i.unknownFields = "fields of version " + version + " of the incremental OSD map's encoding";
@@ -150,25 +153,25 @@ final class OsdMapIncrementalCodec {
             throw new MalformedInput(
                     "an incremental OSD map's section for OSDs of version " + version + ", older than octopus");
         }
-        i.newHbBackUp = d.get(OsdMapFieldCodecs.ADDRS);
-        i.newUpThru = d.get(OsdMapFieldCodecs.NUMBERS);
-        i.newLastCleanInterval = d.get(OsdMapFieldCodecs.INTERVALS);
-        i.newLost = d.get(OsdMapFieldCodecs.NUMBERS);
+        i.newHbBackUp = d.get(OsdMapCollectionCodecs.ADDRS);
+        i.newUpThru = d.get(OsdMapCollectionCodecs.NUMBERS);
+        i.newLastCleanInterval = d.get(OsdMapCollectionCodecs.INTERVALS);
+        i.newLost = d.get(OsdMapCollectionCodecs.NUMBERS);
         i.newBlocklist = BlocklistAddrOrder.decode(d);
         i.oldBlocklist = d.list(11, e -> e.get(EntityAddr.CODEC));
-        i.newUpCluster = d.get(OsdMapFieldCodecs.ADDRS);
+        i.newUpCluster = d.get(OsdMapCollectionCodecs.ADDRS);
         i.clusterSnapshot = d.string();
-        i.newUuid = d.get(OsdMapFieldCodecs.UUIDS);
-        i.newXinfo = d.get(OsdMapFieldCodecs.XINFOS);
-        i.newHbFrontUp = d.get(OsdMapFieldCodecs.ADDRS);
+        i.newUuid = d.get(OsdMapCollectionCodecs.UUIDS);
+        i.newXinfo = d.get(OsdMapCollectionCodecs.XINFOS);
+        i.newHbFrontUp = d.get(OsdMapCollectionCodecs.ADDRS);
         i.encodeFeatures = d.u64();
         i.newNearfullRatio = d.f32();
         i.newFullRatio = d.f32();
         i.newBackfillfullRatio = d.f32();
         i.newRequireMinCompatClient = CephRelease.of(d.u8());
         i.newRequireOsdRelease = CephRelease.of(d.u8());
-        i.newCrushNodeFlags = d.get(OsdMapFieldCodecs.NUMBERS);
-        i.newDeviceClassFlags = d.get(OsdMapFieldCodecs.NUMBERS);
+        i.newCrushNodeFlags = d.get(OsdMapCollectionCodecs.NUMBERS);
+        i.newDeviceClassFlags = d.get(OsdMapCollectionCodecs.NUMBERS);
         if (version >= OSD_VERSION_STRETCH) {
             boolean changes = d.bool();
             StretchMode mode = d.get(StretchMode.IN_INCREMENTAL);

@@ -70,7 +70,7 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
     Instant newLastInChange = Instant.EPOCH;
     NavigableMap<Integer, EntityAddrs> newHbBackUp = SortedCollections.none();
     NavigableMap<Integer, Integer> newUpThru = SortedCollections.none();
-    NavigableMap<Integer, CleanInterval> newLastCleanInterval = SortedCollections.none();
+    NavigableMap<Integer, OsdCleanInterval> newLastCleanInterval = SortedCollections.none();
     NavigableMap<Integer, Integer> newLost = SortedCollections.none();
     NavigableMap<EntityAddr, Instant> newBlocklist = BlocklistAddrOrder.none();
     List<EntityAddr> oldBlocklist = List.of();

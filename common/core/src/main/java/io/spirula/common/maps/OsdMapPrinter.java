@@ -22,14 +22,15 @@ final class OsdMapPrinter {
         out.append("max_osd ").append(map.maxOsd()).append('\n');
         IntStream.range(0, map.maxOsd()).filter(map::exists).forEach(i -> line(out, osd(i, map.osd(i))));
         out.append('\n');
-        map.pgUpmap.forEach((pg, osds) -> line(out, "pg_upmap", pg, MapFormats.list(osds)));
+        map.pgUpmap.forEach((pg, osds) -> line(out, "pg_upmap", pg, ClusterMapDumpFormats.list(osds)));
         map.pgUpmapItems.forEach((pg, items) -> line(
                 out,
                 "pg_upmap_items",
                 pg,
-                MapFormats.list(items.stream().map(i -> i.from() + "," + i.to()).toList())));
+                ClusterMapDumpFormats.list(
+                        items.stream().map(i -> i.from() + "," + i.to()).toList())));
         map.pgUpmapPrimaries.forEach((pg, osd) -> line(out, "pg_upmap_primary", pg, osd));
-        map.pgTemp.forEach((pg, osds) -> line(out, "pg_temp", pg, MapFormats.list(osds)));
+        map.pgTemp.forEach((pg, osds) -> line(out, "pg_temp", pg, ClusterMapDumpFormats.list(osds)));
         map.primaryTemp.forEach((pg, osd) -> line(out, "primary_temp", pg, osd));
         sortedByText(map.blocklist)
                 .forEach((addr, until) -> line(out, "blocklist", addr, "expires", TimeFormats.local(until)));
@@ -85,8 +86,8 @@ final class OsdMapPrinter {
             out.append(" primary_affinity ").append(NumberFormats.plain(share(osd.primaryAffinity())));
         }
         info(osd.info(), out);
-        out.append(' ').append(MapFormats.addrs(osd.client()));
-        out.append(' ').append(MapFormats.addrs(osd.cluster()));
+        out.append(' ').append(ClusterMapDumpFormats.addrs(osd.client()));
+        out.append(' ').append(ClusterMapDumpFormats.addrs(osd.cluster()));
         out.append(' ').append(String.join(",", new TreeSet<>(OsdState.names(osd.state()))));
         if (!osd.uuid().isZero()) {
             out.append(' ').append(osd.uuid());
@@ -113,7 +114,7 @@ final class OsdMapPrinter {
     /** Sorts a blocklist by the text of its addresses. Ceph's order depends on its hash table. */
     static NavigableMap<String, Instant> sortedByText(Map<EntityAddr, Instant> list) {
         NavigableMap<String, Instant> sorted = new TreeMap<>();
-        list.forEach((addr, until) -> sorted.put(MapFormats.addr(addr), until));
+        list.forEach((addr, until) -> sorted.put(ClusterMapDumpFormats.addr(addr), until));
         return sorted;
     }
 

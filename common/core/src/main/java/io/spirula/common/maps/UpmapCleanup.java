@@ -2,7 +2,7 @@ package io.spirula.common.maps;
 
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.PgId;
-import io.spirula.crush.RuleConstraints;
+import io.spirula.crush.RulePlacementVerifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId, List<UpmapItem>> simplified) {
     /** Checks all upmaps of an OSD map. */
     public static UpmapCleanup of(OsdMap map) {
-        return new Check(map).run();
+        return new UpmapValidator(map).run();
     }
 
     /** Adds the removal of the invalid upmaps to the incremental that produces the checked OSD map. */
@@ -34,14 +34,14 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
         simplified.forEach(changes::putPgUpmapItems);
     }
 
-    private static final class Check {
+    private static final class UpmapValidator {
         private final OsdMap map;
         private final PgMapping mapping;
-        private final Map<Long, Optional<RuleConstraints>> constraints = new HashMap<>();
+        private final Map<Long, Optional<RulePlacementVerifier>> constraints = new HashMap<>();
         private final TreeMap<PgId, String> dropped = new TreeMap<>();
         private final TreeMap<PgId, List<UpmapItem>> simplified = new TreeMap<>();
 
-        Check(OsdMap map) {
+        UpmapValidator(OsdMap map) {
             this.map = map;
             mapping = new PgMapping(map);
         }
@@ -87,7 +87,7 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
 
         /** Returns the reason why the upmaps of a placement group must be removed, or null if they are valid. */
         private @Nullable String reason(PgId pg, PgPool pool, List<Integer> raw, List<UpmapItem> items) {
-            RuleConstraints rule = constraints
+            RulePlacementVerifier rule = constraints
                     .computeIfAbsent(pg.pool(), id -> Optional.ofNullable(map.ruleConstraints(pool)))
                     .orElse(null);
             if (rule == null) {
@@ -111,7 +111,8 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
          * Returns the reason why a {@code pg_upmap} must be removed, or null if it is valid. An upmap that contains an
          * out OSD is valid: it is only suspended until the OSD is in again.
          */
-        private @Nullable String reason(List<Integer> whole, PgPool pool, List<Integer> raw, RuleConstraints rule) {
+        private @Nullable String reason(
+                List<Integer> whole, PgPool pool, List<Integer> raw, RulePlacementVerifier rule) {
             if (whole.size() != pool.size()) {
                 return "it names " + whole.size() + " OSDs for " + pool.size() + " replicas or shards";
             }
@@ -123,7 +124,7 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
             return whole.equals(raw) ? "it equals CRUSH's own choice" : null;
         }
 
-        private boolean isGone(int osd, RuleConstraints rule) {
+        private boolean isGone(int osd, RulePlacementVerifier rule) {
             return osd != UpActing.NONE && (!map.exists(osd) || !rule.hasWeight(osd));
         }
     }

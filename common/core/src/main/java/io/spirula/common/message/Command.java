@@ -14,12 +14,12 @@ public record Command(long tid, Uuid fsid, List<String> command, Bytes input) im
         command = List.copyOf(command);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid).list(command, (s, o) -> o.bytes(EscapedUtf8.encode(s)));
         out.data(input);
     }
 
-    private static Command decode(Payload.In in) {
+    private static Command decode(Payload.PayloadDecoder in) {
         return new Command(in.tid(), in.get(Uuid.CODEC), in.list(d -> EscapedUtf8.decode(d.bytes())), in.data());
     }
 }

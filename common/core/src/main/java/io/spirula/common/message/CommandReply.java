@@ -10,12 +10,12 @@ public record CommandReply(long tid, int result, String text, Bytes output) impl
     public static final MessageType<CommandReply> TYPE =
             new MessageType<>(98, "MCommandReply", 1, 1, CommandReply::encode, CommandReply::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(result).string(text);
         out.data(output);
     }
 
-    private static CommandReply decode(Payload.In in) {
+    private static CommandReply decode(Payload.PayloadDecoder in) {
         return new CommandReply(in.tid(), in.i32(), in.string(), in.data());
     }
 }

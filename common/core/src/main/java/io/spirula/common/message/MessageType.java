@@ -15,8 +15,8 @@ public record MessageType<M extends Message>(
         String cephName,
         int version,
         int compatVersion,
-        BiConsumer<M, Payload.Out> encoder,
-        Function<Payload.In, M> decoder) {
+        BiConsumer<M, Payload.PayloadEncoder> encoder,
+        Function<Payload.PayloadDecoder, M> decoder) {
     /** The constant {@code TYPE} of each class of messages, which is looked up once. */
     static final ClassValue<MessageType<?>> DECLARED = new ClassValue<>() {
         @Override
@@ -32,7 +32,7 @@ public record MessageType<M extends Message>(
     /** Encodes a message whose {@link Message#type} is this one. */
     @SuppressWarnings("unchecked") // The encoder throws ClassCastException for a message of another type.
     public Payload encode(Message message) {
-        Payload.Out out = new Payload.Out(version, compatVersion);
+        Payload.PayloadEncoder out = new Payload.PayloadEncoder(version, compatVersion);
         encoder.accept((M) message, out);
         return out.toPayload(code, message);
     }

@@ -29,13 +29,13 @@ public record Payload(
     }
 
     /** Writes the front segment of a message, and receives its other two segments. */
-    public static final class Out extends Encoder {
+    public static final class PayloadEncoder extends Encoder {
         private Bytes middle = Bytes.EMPTY;
         private final List<Bytes> data = new ArrayList<>(1);
         private int version;
         private int compatVersion;
 
-        Out(int version, int compatVersion) {
+        PayloadEncoder(int version, int compatVersion) {
             super(256);
             this.version = version;
             this.compatVersion = compatVersion;
@@ -66,10 +66,10 @@ public record Payload(
     }
 
     /** Reads the front segment of a message, and provides its other two segments and its header. */
-    public static final class In extends Decoder {
+    public static final class PayloadDecoder extends Decoder {
         private final Payload payload;
 
-        public In(Payload payload) {
+        public PayloadDecoder(Payload payload) {
             super(payload.front);
             this.payload = payload;
         }

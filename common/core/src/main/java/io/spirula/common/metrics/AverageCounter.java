@@ -12,8 +12,8 @@ public final class AverageCounter {
         sum += amount;
     }
 
-    PerfCounterSample.Mean read() {
-        return new PerfCounterSample.Mean(count, sum);
+    PerfCounterSample.SumAndCount read() {
+        return new PerfCounterSample.SumAndCount(count, sum);
     }
 
     void reset() {

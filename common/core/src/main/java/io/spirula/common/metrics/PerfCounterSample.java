@@ -18,7 +18,7 @@ public record PerfCounterSample(String name, String text, Value value) {
     public record Gauge(long value) implements Value {}
 
     /** The value of an averaging counter: the number of samples and their sum. */
-    public record Mean(long count, long sum) implements Value {}
+    public record SumAndCount(long count, long sum) implements Value {}
 
     /**
      * The value of a latency counter: the number of samples, their sum in nanoseconds, and their histogram.

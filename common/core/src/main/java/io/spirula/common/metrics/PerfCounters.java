@@ -3,7 +3,7 @@ package io.spirula.common.metrics;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.metrics.PerfCounterSample.Count;
 import io.spirula.common.metrics.PerfCounterSample.Gauge;
-import io.spirula.common.metrics.PerfCounterSample.Mean;
+import io.spirula.common.metrics.PerfCounterSample.SumAndCount;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,10 +40,11 @@ public final class PerfCounters {
         }
     }
 
-    private record Entry(int type, Description description, Supplier<PerfCounterSample.Value> value, Runnable reset) {}
+    private record RegisteredCounter(
+            int type, Description description, Supplier<PerfCounterSample.Value> value, Runnable reset) {}
 
     private final String name;
-    private final Map<String, Entry> entries = new LinkedHashMap<>();
+    private final Map<String, RegisteredCounter> entries = new LinkedHashMap<>();
 
     public PerfCounters(String name) {
         this.name = name;
@@ -55,7 +56,8 @@ public final class PerfCounters {
 
     public Counter counter(String counter, Description description) {
         Counter made = new Counter();
-        entries.put(counter, new Entry(U64 | COUNTER, description, () -> new Count(made.value()), made::reset));
+        entries.put(
+                counter, new RegisteredCounter(U64 | COUNTER, description, () -> new Count(made.value()), made::reset));
         return made;
     }
 
@@ -64,24 +66,25 @@ public final class PerfCounters {
      * and cannot be reset.
      */
     public void total(String total, Description description, LongSupplier now) {
-        entries.put(total, new Entry(U64 | COUNTER, description, () -> new Count(now.getAsLong()), () -> {}));
+        entries.put(
+                total, new RegisteredCounter(U64 | COUNTER, description, () -> new Count(now.getAsLong()), () -> {}));
     }
 
     /** Declares a gauge, whose value is read whenever counters are shown. */
     public void gauge(String gauge, Description description, LongSupplier now) {
-        entries.put(gauge, new Entry(U64, description, () -> new Gauge(now.getAsLong()), () -> {}));
+        entries.put(gauge, new RegisteredCounter(U64, description, () -> new Gauge(now.getAsLong()), () -> {}));
     }
 
     /** Declares a performance counter for times in nanoseconds. */
     public LatencyCounter latency(String latency, Description description) {
         LatencyCounter made = new LatencyCounter();
-        entries.put(latency, new Entry(TIME | LONGRUNAVG, description, made::read, made::reset));
+        entries.put(latency, new RegisteredCounter(TIME | LONGRUNAVG, description, made::read, made::reset));
         return made;
     }
 
     public AverageCounter average(String average, Description description) {
         AverageCounter made = new AverageCounter();
-        entries.put(average, new Entry(U64 | LONGRUNAVG, description, made::read, made::reset));
+        entries.put(average, new RegisteredCounter(U64 | LONGRUNAVG, description, made::read, made::reset));
         return made;
     }
 
@@ -111,7 +114,7 @@ public final class PerfCounters {
         switch (value) {
             case Count c -> out.put(counter, c.value());
             case Gauge g -> out.put(counter, g.value());
-            case Mean m ->
+            case SumAndCount m ->
                 out.openObject(counter)
                         .put("avgcount", m.count())
                         .put("sum", m.sum())

@@ -6,8 +6,8 @@ import static io.spirula.common.config.ClientConf.MON_HOST;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.DnsNameService;
 import io.spirula.common.config.MonHostParser;
-import io.spirula.common.config.NameService;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -31,7 +31,7 @@ public final class InitialMonitors {
      *
      * @throws ConfigException if no monitor is configured; the message has a hint for the user
      */
-    public static List<MonInfo> find(Config config, NameService names) {
+    public static List<MonInfo> find(Config config, DnsNameService names) {
         String hosts = config.get(MON_HOST);
         List<MonInfo> found =
                 hosts.isBlank() ? sections(config.file(), names) : MonInfo.unnamed(MonHostParser.all(hosts, names));
@@ -44,7 +44,7 @@ public final class InitialMonitors {
                 .toList();
     }
 
-    private static List<MonInfo> sections(CephConf file, NameService names) {
+    private static List<MonInfo> sections(CephConf file, DnsNameService names) {
         List<MonInfo> found = new ArrayList<>();
         for (String section : file.sectionNames()) {
             String name = section.startsWith(SECTION) ? section.substring(SECTION.length()) : "";
@@ -56,14 +56,14 @@ public final class InitialMonitors {
         return found;
     }
 
-    private static List<MonInfo> services(Config config, NameService names) {
+    private static List<MonInfo> services(Config config, DnsNameService names) {
         String option = config.get(MON_DNS_SRV_NAME);
         int split = option.indexOf('_');
         String service = split < 0 ? option : option.substring(0, split);
         String domain = split < 0 ? "" : "." + option.substring(split + 1);
         String query = "_" + service + "._tcp" + domain;
         List<MonInfo> found = new ArrayList<>();
-        for (NameService.ServiceHost host : names.services(query)) {
+        for (DnsNameService.SrvRecord host : names.services(query)) {
             for (InetAddress address : host.addresses()) {
                 EntityAddrs addrs = new EntityAddrs(MonHostParser.at(address, host.port(), EntityAddr.Kind.ANY));
                 found.add(MonInfo.of(host.target(), addrs)

@@ -1,7 +1,7 @@
 package io.spirula.common.monclient;
 
 import io.spirula.common.auth.AuthException;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonInfo;
@@ -73,7 +73,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
     private final MonClientSettings settings;
     private final Reactor reactor;
     private final Messenger messenger;
-    private final ClientAuth auth;
+    private final CephxClientAuthenticator auth;
     private final MonClientListener listener;
 
     private List<MonInfo> monitors;
@@ -88,13 +88,13 @@ public final class MonClient implements ClusterLogClient.MonChannel {
     private long openedNanos;
     private int shortSessions;
     private boolean subscriptionsScheduled;
-    private final Subscriptions subscriptions = new Subscriptions();
+    private final MonSubscriptions subscriptions = new MonSubscriptions();
     private final ArrayDeque<Message> waiting = new ArrayDeque<>();
-    private final PendingRequests<CommandOutcome> commands;
-    private final PendingRequests<MapVersions> versionQuestions;
-    private final PendingRequests<Message> questions;
-    private final PendingRequests<Void> sessionWaiters;
-    private final PendingRequests<Void> keyWaiters;
+    private final PendingMonRequests<MonCommandResult> commands;
+    private final PendingMonRequests<MapVersions> versionQuestions;
+    private final PendingMonRequests<Message> questions;
+    private final PendingMonRequests<Void> sessionWaiters;
+    private final PendingMonRequests<Void> keyWaiters;
 
     /**
      * Creates a monitor client, which does not connect before {@link #start}.
@@ -108,7 +108,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
             Reactor reactor,
             RandomGenerator random,
             Messenger messenger,
-            ClientAuth auth,
+            CephxClientAuthenticator auth,
             MonClientListener listener) {
         if (monitors.isEmpty()) {
             throw new IllegalArgumentException("no monitor address");
@@ -120,11 +120,11 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         this.messenger = messenger;
         this.auth = auth;
         this.listener = listener;
-        commands = new PendingRequests<>(reactor);
-        versionQuestions = new PendingRequests<>(reactor);
-        questions = new PendingRequests<>(reactor);
-        sessionWaiters = new PendingRequests<>(reactor);
-        keyWaiters = new PendingRequests<>(reactor);
+        commands = new PendingMonRequests<>(reactor);
+        versionQuestions = new PendingMonRequests<>(reactor);
+        questions = new PendingMonRequests<>(reactor);
+        sessionWaiters = new PendingMonRequests<>(reactor);
+        keyWaiters = new PendingMonRequests<>(reactor);
     }
 
     /** Starts hunting for a monitor. Subscriptions and messages may be added before and after. */
@@ -149,7 +149,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         } catch (AuthException e) {
             return CompletableFuture.failedFuture(new MonClientException(e.errno(), String.valueOf(e.getMessage())));
         }
-        String late = "no monitor session within " + PendingRequests.seconds(timeout) + " s with any of ";
+        String late = "no monitor session within " + PendingMonRequests.seconds(timeout) + " s with any of ";
         return sessionWaiters.add(++lastWaiter, null, timeout, () -> late + addresses(monitors) + ": " + lastError);
     }
 
@@ -161,7 +161,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         if (hasSession() && !auth.needsRotatingKeys()) {
             return CompletableFuture.completedFuture(null);
         }
-        String late = "no rotating keys from the monitors within " + PendingRequests.seconds(timeout) + " s: ";
+        String late = "no rotating keys from the monitors within " + PendingMonRequests.seconds(timeout) + " s: ";
         return keyWaiters.add(++lastWaiter, null, timeout, () -> late + lastError);
     }
 
@@ -247,7 +247,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
      * Runs a command, which is a JSON object {@code {"prefix": …}}. If the session is lost, repeats it at the next
      * monitor. The future fails only at the deadline, with a {@link MonClientException}.
      */
-    public CompletableFuture<CommandOutcome> command(List<String> json, Bytes input, Duration timeout) {
+    public CompletableFuture<MonCommandResult> command(List<String> json, Bytes input, Duration timeout) {
         String what = "the command " + String.join(" ", json);
         return ask(commands, tid -> new MonCommand(tid, 0, fsid(), json, input), what, timeout);
     }
@@ -269,10 +269,11 @@ public final class MonClient implements ClusterLogClient.MonChannel {
 
     /** Sends a request if there is a session. Otherwise the next session sends it with the other pending requests. */
     private <T> CompletableFuture<T> ask(
-            PendingRequests<T> pending, LongFunction<Message> make, String what, Duration timeout) {
+            PendingMonRequests<T> pending, LongFunction<Message> make, String what, Duration timeout) {
         long tid = ++lastTid;
         Message question = make.apply(tid);
-        Supplier<String> late = () -> "no monitor answered within " + PendingRequests.seconds(timeout) + " s: " + what;
+        Supplier<String> late =
+                () -> "no monitor answered within " + PendingMonRequests.seconds(timeout) + " s: " + what;
         CompletableFuture<T> answer = pending.add(tid, question, timeout, late);
         if (state instanceof State.Open open) {
             open.monitor.send(question);
@@ -288,7 +289,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         boolean current = state instanceof State.Open open && open.monitor == connection;
         switch (message) {
             case MonCommandAck ack
-            when current -> commands.complete(ack.tid(), new CommandOutcome(ack.result(), ack.text(), ack.output()));
+            when current -> commands.complete(ack.tid(), new MonCommandResult(ack.result(), ack.text(), ack.output()));
             case MonGetVersionReply reply
             when current ->
                 versionQuestions.complete(reply.handle(), new MapVersions(reply.version(), reply.oldestVersion()));
@@ -530,7 +531,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         long silence = reactor.clock().nanoTime() - open.monitor.lastKeepaliveAckNanos();
         if (silence > settings.pingTimeout().toNanos()) {
             sessionLost("the monitor " + open.monitor.peerAddrs() + " has been silent for "
-                    + PendingRequests.seconds(Duration.ofNanos(silence)) + " s");
+                    + PendingMonRequests.seconds(Duration.ofNanos(silence)) + " s");
             return;
         }
         state = new State.Open(open.monitor, scheduleTick());

@@ -49,7 +49,7 @@ final class AsyncConnection implements Connection {
 
     private final AsyncMessenger messenger;
     private final EntityType peerType;
-    private final SessionKey key;
+    private final MessengerSessionId key;
     private ConnectionPolicy policy;
     private State state = State.CONNECTING;
     private @Nullable ProtocolV2 protocol;
@@ -79,7 +79,7 @@ final class AsyncConnection implements Connection {
 
     private final SessionNegotiation opening;
 
-    AsyncConnection(AsyncMessenger messenger, SessionKey key, EntityAddrs peerAddrs) {
+    AsyncConnection(AsyncMessenger messenger, MessengerSessionId key, EntityAddrs peerAddrs) {
         this.messenger = messenger;
         this.key = key;
         peerType = key.type();
@@ -255,8 +255,8 @@ final class AsyncConnection implements Connection {
     }
 
     @Override
-    public RequestCost newRequestCost() {
-        return memory == null ? RequestCost.FREE : new ClientRequestCost(memory.key, memory);
+    public RequestCostAccount newRequestCost() {
+        return memory == null ? RequestCostAccount.FREE : new EntityRequestCharge(memory.key, memory);
     }
 
     @Override
@@ -280,7 +280,7 @@ final class AsyncConnection implements Connection {
         return key.address();
     }
 
-    SessionKey key() {
+    MessengerSessionId key() {
         return key;
     }
 
@@ -458,7 +458,7 @@ final class AsyncConnection implements Connection {
         try {
             messenger.dispatcher().dispatch(this, messenger.decode(peerType, payload));
         } catch (MalformedInput e) {
-            if (e instanceof ForbiddenMessage forbidden) {
+            if (e instanceof ForbiddenMessageException forbidden) {
                 messenger.dispatcher().denied(this, forbidden.type());
             }
             messenger.log(

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A messenger on any {@link Transport}. Identifies sessions by their {@link SessionKey}s, limits the memory for
+ * A messenger on any {@link Transport}. Identifies sessions by their {@link MessengerSessionId}s, limits the memory for
  * clients' requests, and flushes every link once per iteration of the reactor's event loop. Performs no I/O itself.
  */
 public final class AsyncMessenger implements Messenger {
@@ -44,7 +44,7 @@ public final class AsyncMessenger implements Messenger {
     private final @Nullable AuthServer authServer;
     private final RandomGenerator random;
     private final BiFunction<EntityType, Payload, Message> decoder;
-    private final Map<SessionKey, AsyncConnection> sessions = new LinkedHashMap<>();
+    private final Map<MessengerSessionId, AsyncConnection> sessions = new LinkedHashMap<>();
     private final Set<ProtocolV2> links = new LinkedHashSet<>();
     private final ArrayDeque<ProtocolV2> unflushed = new ArrayDeque<>();
     private final Runnable flushAll = this::flushAll;
@@ -168,7 +168,7 @@ public final class AsyncMessenger implements Messenger {
         if (target == null) {
             throw new IllegalArgumentException("no msgr2 address in " + peerAddrs);
         }
-        SessionKey key = new SessionKey(peerType, target, null);
+        MessengerSessionId key = new MessengerSessionId(peerType, target, null);
         AsyncConnection existing = sessions.get(key);
         if (existing != null) {
             return existing;
@@ -265,7 +265,7 @@ public final class AsyncMessenger implements Messenger {
     }
 
     @Nullable
-    AsyncConnection lookup(SessionKey peer) {
+    AsyncConnection lookup(MessengerSessionId peer) {
         return peer.address().equals(key()) ? null : sessions.get(peer);
     }
 

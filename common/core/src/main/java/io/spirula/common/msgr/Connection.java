@@ -98,8 +98,8 @@ public interface Connection {
      * Returns a new object that charges the memory and the work of one running request to the client's cephx entity.
      * The request must be {@linkplain #hold held}.
      */
-    default RequestCost newRequestCost() {
-        return RequestCost.FREE;
+    default RequestCostAccount newRequestCost() {
+        return RequestCostAccount.FREE;
     }
 
     /**

@@ -40,10 +40,10 @@ final class EntityThrottle {
     private final EntityName name;
     private final Set<ProtocolV2> links = new LinkedHashSet<>();
     private final LinkedHashMap<ProtocolV2, Long> waitingFrames = new LinkedHashMap<>();
-    private final Set<ClientRequestCost> waitingRequests = new LinkedHashSet<>();
+    private final Set<EntityRequestCharge> waitingRequests = new LinkedHashSet<>();
 
     /** The requests that have allocated memory, the oldest first. */
-    private final LinkedHashSet<ClientRequestCost> allocating = new LinkedHashSet<>();
+    private final LinkedHashSet<EntityRequestCharge> allocating = new LinkedHashSet<>();
 
     /** The number of the entity's open sessions. A lossless session is still charged while it has no TCP connection. */
     int sessions;
@@ -183,7 +183,7 @@ final class EntityThrottle {
      * Returns whether a client's request may run its next step, given the entity's pauses and the memory limits. The
      * entity's oldest request may run even without free memory, so that it can finish and release its own.
      */
-    boolean mayRun(ClientRequestCost request) {
+    boolean mayRun(EntityRequestCharge request) {
         long limit = all.options.unreadBytesMax() / 2;
         return !paused
                 && !hasTooManyReplies()
@@ -192,8 +192,8 @@ final class EntityThrottle {
                         || isOldestOfItsKind(request));
     }
 
-    private boolean isOldestOfItsKind(ClientRequestCost request) {
-        for (ClientRequestCost older : allocating) {
+    private boolean isOldestOfItsKind(EntityRequestCharge request) {
+        for (EntityRequestCharge older : allocating) {
             if (older.isDependent() == request.isDependent()) {
                 return older == request;
             }
@@ -201,18 +201,18 @@ final class EntityThrottle {
         return true;
     }
 
-    void await(ClientRequestCost request) {
+    void await(EntityRequestCharge request) {
         waitingRequests.add(request);
         all.await(this);
     }
 
-    void allocated(ClientRequestCost request, long bytes) {
+    void allocated(EntityRequestCharge request, long bytes) {
         allocating.add(request);
         usage.allocatedBytes += bytes;
         all.total.allocatedBytes += bytes;
     }
 
-    void released(ClientRequestCost request, long bytes) {
+    void released(EntityRequestCharge request, long bytes) {
         allocating.remove(request);
         waitingRequests.remove(request);
         usage.allocatedBytes -= bytes;
@@ -223,7 +223,7 @@ final class EntityThrottle {
     /** Resumes the entity's throttled requests and frames that may proceed now. */
     void wake() {
         if (!paused) {
-            for (ClientRequestCost request : List.copyOf(waitingRequests)) {
+            for (EntityRequestCharge request : List.copyOf(waitingRequests)) {
                 if (request.isReady() && waitingRequests.remove(request)) {
                     request.resume();
                 }

@@ -53,7 +53,7 @@ final class HandshakeTranscript {
         };
     }
 
-    Transport.ByteSink recording(Transport.Link link) {
+    Transport.ByteSink recording(Transport.ByteStreamConnection link) {
         return (source, from, length) -> {
             add(sent, source, from, length);
             link.write(source, from, length);

@@ -190,13 +190,13 @@ public final class MessageRegistry {
     /**
      * Decodes a peer's message.
      *
-     * @throws ForbiddenMessage if such a peer may not send the message
+     * @throws ForbiddenMessageException if such a peer may not send the message
      * @throws MalformedInput if {@link #decode(Payload)} would throw
      */
     public Message decodeFrom(EntityType sender, Payload payload) {
         Entry entry = entry(payload);
         if (!entry.senders.contains(sender)) {
-            throw new ForbiddenMessage(sender, entry.type);
+            throw new ForbiddenMessageException(sender, entry.type);
         }
         return decode(entry.type, payload);
     }
@@ -215,7 +215,7 @@ public final class MessageRegistry {
             throw new MalformedInput(
                     type + " needs a reader of version " + payload.compatVersion() + ", this one is " + type.version());
         }
-        return type.decoder().apply(new Payload.In(payload));
+        return type.decoder().apply(new Payload.PayloadDecoder(payload));
     }
 
     private Entry entry(Payload payload) {

@@ -11,7 +11,8 @@ final class MessengerMemoryUsage {
     int heldMessages;
 
     /**
-     * The bytes that running requests have {@linkplain RequestCost#allocate allocated} in addition to their messages.
+     * The bytes that running requests have {@linkplain RequestCostAccount#allocate allocated} in addition to their
+     * messages.
      */
     long allocatedBytes;
 

@@ -75,7 +75,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     private EntityAddr remoteAddress = EntityAddr.NONE;
     private int allowedOpeningRounds = 64;
     private State state = State.CONNECTING;
-    private Transport.@Nullable Link link;
+    private Transport.@Nullable ByteStreamConnection link;
     private @Nullable FrameWriter writer;
     private Reactor.Timer deadline = () -> {};
 
@@ -85,8 +85,8 @@ final class ProtocolV2 implements Transport.LinkHandler {
     private boolean unflushed;
 
     private @Nullable EntityType peerType;
-    private AuthClient.@Nullable Exchange client;
-    private AuthServer.@Nullable Exchange server;
+    private AuthClient.@Nullable ClientAuthHandshake client;
+    private AuthServer.@Nullable ServerAuthHandshake server;
     private ConnectionMode mode = ConnectionMode.CRC;
     private List<ConnectionMode> offeredModes = List.of();
     private Bytes sessionKey = Bytes.EMPTY;
@@ -218,7 +218,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         return Objects.requireNonNull(peerType);
     }
 
-    Transport.Link link() {
+    Transport.ByteStreamConnection link() {
         return Objects.requireNonNull(link);
     }
 
@@ -230,7 +230,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     @Override
-    public void connected(Transport.Link established) {
+    public void connected(Transport.ByteStreamConnection established) {
         link = established;
         remoteAddress = established.remoteAddress();
         HandshakeTranscript transcript = record;
@@ -429,7 +429,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
                 new ControlFrames.AuthRequest(request.method().code(), modes, request.payload()).encode());
     }
 
-    private AuthClient.Exchange client() {
+    private AuthClient.ClientAuthHandshake client() {
         return Objects.requireNonNull(client);
     }
 
@@ -491,7 +491,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
 
     private void reply(AuthMethod method, AuthServer.Reply reply) {
         switch (reply) {
-            case AuthServer.Reply.More more -> {
+            case AuthServer.Reply.NeedsMoreData more -> {
                 state = State.AUTH_MORE;
                 send(FrameTag.AUTH_REPLY_MORE, ControlFrames.bytes(more.payload()));
             }

@@ -57,9 +57,9 @@ record SessionAcceptor(AsyncMessenger messenger) {
         }
     }
 
-    private SessionKey key(ProtocolV2 link, EntityAddrs stated) {
+    private MessengerSessionId key(ProtocolV2 link, EntityAddrs stated) {
         boolean served = messenger.options().policy(link.peerType()).server();
-        return new SessionKey(
+        return new MessengerSessionId(
                 link.peerType(),
                 AsyncMessenger.key(stated),
                 served ? requireNonNull(link.peer()).name() : null);

@@ -23,7 +23,7 @@ public interface Transport {
     /** Stops listening. Open links stay open. */
     void close();
 
-    /** The sending half of a {@link Link} (a TCP connection). */
+    /** The sending half of a {@link ByteStreamConnection} (a TCP connection). */
     interface ByteSink {
         /** Writes bytes to the link. The caller may reuse the array. */
         void write(byte[] source, int from, int length);
@@ -35,7 +35,7 @@ public interface Transport {
     }
 
     /** A connection that transfers bytes. Written bytes are sent when {@link #flush} is called, or earlier. */
-    interface Link extends ByteSink {
+    interface ByteStreamConnection extends ByteSink {
         void flush();
 
         /**
@@ -64,7 +64,7 @@ public interface Transport {
 
     /** Handles the events of a link (TCP connection). */
     interface LinkHandler {
-        void connected(Link link);
+        void connected(ByteStreamConnection link);
 
         /**
          * Handles received bytes. Bytes that the handler does not read are delivered again when reading resumes or more

@@ -87,13 +87,13 @@ public record ObjectInfo(
     }
 
     /** The version and the size of an object. The version of an object that does not exist is zero. */
-    public record Summary(EVersion version, long size) {
+    public record VersionAndSize(EVersion version, long size) {
 
         /**
          * Decodes only the version and the size from an encoded object info. Returns null if the attribute is missing
          * or corrupt.
          */
-        public static @Nullable Summary read(@Nullable Bytes attribute) {
+        public static @Nullable VersionAndSize read(@Nullable Bytes attribute) {
             try {
                 return attribute == null ? null : new Decoder(attribute).struct(17, (in, v) -> decode(in));
             } catch (MalformedInput e) {
@@ -101,14 +101,14 @@ public record ObjectInfo(
             }
         }
 
-        private static Summary decode(Decoder in) {
+        private static VersionAndSize decode(Decoder in) {
             in.structBytes(); // the object
             in.structBytes(); // its locator
             in.bytes();
             EVersion version = in.get(EVersion.CODEC);
             in.get(EVersion.CODEC);
             in.structBytes(); // the last request
-            return new Summary(version, in.u64());
+            return new VersionAndSize(version, in.u64());
         }
     }
 
@@ -176,8 +176,8 @@ public record ObjectInfo(
                 manifest);
     }
 
-    public Summary summary() {
-        return new Summary(version, size);
+    public VersionAndSize summary() {
+        return new VersionAndSize(version, size);
     }
 
     public boolean hasFlag(int flag) {

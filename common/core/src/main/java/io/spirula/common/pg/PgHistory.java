@@ -17,14 +17,14 @@ public record PgHistory(
         int sameIntervalSince,
         int sameUpSince,
         int samePrimarySince,
-        ScrubHistory scrub,
+        LastScrubStamps scrub,
         int lastEpochMarkedFull,
         int lastIntervalStarted,
         int lastIntervalClean,
         int epochPoolCreated,
         Duration priorReadableUntilUpperBound) {
     public static final PgHistory EMPTY =
-            new PgHistory(0, 0, 0, 0, 0, 0, 0, ScrubHistory.NEVER, 0, 0, 0, 0, Duration.ZERO);
+            new PgHistory(0, 0, 0, 0, 0, 0, 0, LastScrubStamps.NEVER, 0, 0, 0, 0, Duration.ZERO);
     public static final Codec<PgHistory> CODEC = Codec.struct(10, 4, PgHistory::encode, PgHistory::decode);
 
     /**
@@ -32,7 +32,7 @@ public record PgHistory(
      * {@code poolCreated}.
      */
     public static PgHistory created(int epoch, int poolCreated, Instant stamp) {
-        ScrubHistory scrub = new ScrubHistory(EVersion.ZERO, stamp, EVersion.ZERO, stamp, stamp);
+        LastScrubStamps scrub = new LastScrubStamps(EVersion.ZERO, stamp, EVersion.ZERO, stamp, stamp);
         return new PgHistory(epoch, 0, 0, 0, epoch, epoch, epoch, scrub, 0, 0, 0, poolCreated, Duration.ZERO);
     }
 
@@ -52,7 +52,7 @@ public record PgHistory(
         public int sameIntervalSince = PgHistory.this.sameIntervalSince;
         public int sameUpSince = PgHistory.this.sameUpSince;
         public int samePrimarySince = PgHistory.this.samePrimarySince;
-        public ScrubHistory scrub = PgHistory.this.scrub;
+        public LastScrubStamps scrub = PgHistory.this.scrub;
 
         /** The epoch in which the pool was last marked full. */
         public int lastEpochMarkedFull = PgHistory.this.lastEpochMarkedFull;
@@ -122,7 +122,7 @@ public record PgHistory(
                 in.i32(),
                 in.i32(),
                 in.i32(),
-                new ScrubHistory(in.get(EVersion.CODEC), in.time(), in.get(EVersion.CODEC), in.time(), in.time()),
+                new LastScrubStamps(in.get(EVersion.CODEC), in.time(), in.get(EVersion.CODEC), in.time(), in.time()),
                 in.i32(),
                 in.i32(),
                 in.i32(),

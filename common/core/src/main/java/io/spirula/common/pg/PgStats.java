@@ -33,11 +33,11 @@ public record PgStats(
         int lastEpochClean,
         PgId parent,
         int parentSplitBits,
-        ScrubHistory scrub,
+        LastScrubStamps scrub,
         ObjectStats stats,
         long logSize,
         long ondiskLogSize,
-        Mapping mapping,
+        UpActingMapping mapping,
         StateTimestamps stamps,
         InvalidFlags invalid,
         List<Integer> blockedBy,
@@ -45,7 +45,7 @@ public record PgStats(
         IntervalSet purgedSnaps,
         List<PgShard> availNoMissing,
         Map<SortedSet<PgShard>, Integer> objectLocationCounts,
-        PgScrubTrimStats activity) {
+        PgScrubAndSnapTrimStats activity) {
 
     /**
      * Returns the newest epoch in which the placement group is known to have been clean, which is this report's epoch
@@ -56,10 +56,10 @@ public record PgStats(
     }
 
     /** The mapping of the placement group to OSDs, and the epoch since which it applies. */
-    public record Mapping(List<Integer> up, int upPrimary, List<Integer> acting, int actingPrimary, int epoch) {
-        public static final Mapping NONE = new Mapping(List.of(), -1, List.of(), -1, 0);
+    public record UpActingMapping(List<Integer> up, int upPrimary, List<Integer> acting, int actingPrimary, int epoch) {
+        public static final UpActingMapping NONE = new UpActingMapping(List.of(), -1, List.of(), -1, 0);
 
-        public Mapping {
+        public UpActingMapping {
             up = List.copyOf(up);
             acting = List.copyOf(acting);
         }
@@ -112,11 +112,11 @@ public record PgStats(
             0,
             new PgId(0, 0),
             0,
-            ScrubHistory.NEVER,
+            LastScrubStamps.NEVER,
             ObjectStats.ZERO,
             0,
             0,
-            Mapping.NONE,
+            UpActingMapping.NONE,
             StateTimestamps.NEVER,
             InvalidFlags.NOTHING,
             List.of(),
@@ -124,11 +124,11 @@ public record PgStats(
             IntervalSet.EMPTY,
             List.of(),
             Map.of(),
-            PgScrubTrimStats.NONE);
+            PgScrubAndSnapTrimStats.NONE);
 
     /**
-     * The first version of the encoding that includes all fields of {@link PgScrubTrimStats}. Statistics on disk use an
-     * older version.
+     * The first version of the encoding that includes all fields of {@link PgScrubAndSnapTrimStats}. Statistics on disk
+     * use an older version.
      */
     private static final int WITH_ACTIVITY = 29;
 
@@ -174,9 +174,9 @@ public record PgStats(
         public long state = PgStats.this.state;
         public int created = PgStats.this.created;
         public int lastEpochClean = PgStats.this.lastEpochClean;
-        public ScrubHistory scrub = PgStats.this.scrub;
+        public LastScrubStamps scrub = PgStats.this.scrub;
         public ObjectStats stats = PgStats.this.stats;
-        public Mapping mapping = PgStats.this.mapping;
+        public UpActingMapping mapping = PgStats.this.mapping;
         public StateTimestamps stamps = PgStats.this.stamps;
         private InvalidFlags invalid = PgStats.this.invalid;
         public List<Integer> blockedBy = PgStats.this.blockedBy;
@@ -188,7 +188,7 @@ public record PgStats(
         /** The shards that have no missing objects. Ceph: avail_no_missing. */
         public List<PgShard> availNoMissing = PgStats.this.availNoMissing;
 
-        public PgScrubTrimStats activity = PgStats.this.activity;
+        public PgScrubAndSnapTrimStats activity = PgStats.this.activity;
 
         Builder() {}
 
@@ -221,7 +221,7 @@ public record PgStats(
     }
 
     private boolean hasActivity() {
-        return !activity.equals(PgScrubTrimStats.NONE);
+        return !activity.equals(PgScrubAndSnapTrimStats.NONE);
     }
 
     private void encode(Encoder out) {
@@ -306,11 +306,11 @@ public record PgStats(
                 lastEpochClean,
                 parent,
                 parentSplitBits,
-                new ScrubHistory(lastScrub, lastScrubStamp, lastDeepScrub, lastDeepScrubStamp, lastCleanScrubStamp),
+                new LastScrubStamps(lastScrub, lastScrubStamp, lastDeepScrub, lastDeepScrubStamp, lastCleanScrubStamp),
                 stats,
                 logSize,
                 ondiskLogSize,
-                new Mapping(up, upPrimary, acting, actingPrimary, mappingEpoch),
+                new UpActingMapping(up, upPrimary, acting, actingPrimary, mappingEpoch),
                 new StateTimestamps(
                         fresh,
                         change,
@@ -335,6 +335,6 @@ public record PgStats(
                 purgedSnaps,
                 structVersion >= 26 ? in.list(d -> d.get(PgShard.CODEC)) : List.of(),
                 structVersion >= 26 ? in.map(PastIntervals::shards, Decoder::i32) : Map.of(),
-                structVersion >= WITH_ACTIVITY ? PgScrubTrimStats.decode(in) : PgScrubTrimStats.NONE);
+                structVersion >= WITH_ACTIVITY ? PgScrubAndSnapTrimStats.decode(in) : PgScrubAndSnapTrimStats.NONE);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * sender already has.
  *
  * @param missing in the first request for an object: the entries of the sender's missing set, from which the peer may
- *     choose a {@link RecoveryBase}; empty to request the whole object
+ *     choose a {@link IncrementalPushBase}; empty to request the whole object
  * @param base in later requests: the base that the peer chose for the first chunk, or null if it chose none
  */
 public record PullOp(
@@ -20,7 +20,7 @@ public record PullOp(
         RecoveryInfo recoveryInfo,
         RecoveryProgress progress,
         PgMissing missing,
-        @Nullable RecoveryBase base) {
+        @Nullable IncrementalPushBase base) {
     public static final Codec<PullOp> CODEC = Codec.struct(1, 1, PullOp::encode, PullOp::decode);
 
     private void encode(Encoder out) {
@@ -29,7 +29,7 @@ public record PullOp(
             out.put(PgMissing.CODEC, missing);
         }
         if (base != null) {
-            out.put(RecoveryBase.CODEC, base);
+            out.put(IncrementalPushBase.CODEC, base);
         }
     }
 
@@ -39,6 +39,6 @@ public record PullOp(
                 in.get(RecoveryInfo.CODEC),
                 in.get(RecoveryProgress.CODEC),
                 in.hasRemaining() ? in.get(PgMissing.CODEC) : PgMissing.EMPTY,
-                in.hasRemaining() ? in.get(RecoveryBase.CODEC) : null);
+                in.hasRemaining() ? in.get(IncrementalPushBase.CODEC) : null);
     }
 }

@@ -28,10 +28,10 @@ public record PushOp(
         RecoveryInfo recoveryInfo,
         RecoveryProgress afterProgress,
         RecoveryProgress beforeProgress,
-        @Nullable RecoveryBase base) {
+        @Nullable IncrementalPushBase base) {
     /**
-     * The encoding version of a partial push, which builds on a {@link RecoveryBase}. The number is far above Ceph's
-     * versions, so that an older decoder refuses the push instead of mistaking it for a whole object.
+     * The encoding version of a partial push, which builds on a {@link IncrementalPushBase}. The number is far above
+     * Ceph's versions, so that an older decoder refuses the push instead of mistaking it for a whole object.
      */
     private static final int WITH_BASE = 128;
 
@@ -75,7 +75,7 @@ public record PushOp(
                 .put(RecoveryProgress.CODEC, afterProgress)
                 .put(RecoveryProgress.CODEC, beforeProgress);
         if (base != null) {
-            out.put(RecoveryBase.CODEC, base);
+            out.put(IncrementalPushBase.CODEC, base);
         }
     }
 
@@ -91,6 +91,6 @@ public record PushOp(
                 in.get(RecoveryInfo.CODEC),
                 in.get(RecoveryProgress.CODEC),
                 in.get(RecoveryProgress.CODEC),
-                structVersion >= WITH_BASE ? in.get(RecoveryBase.CODEC) : null);
+                structVersion >= WITH_BASE ? in.get(IncrementalPushBase.CODEC) : null);
     }
 }

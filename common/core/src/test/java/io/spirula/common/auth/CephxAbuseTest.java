@@ -73,28 +73,29 @@ class CephxAbuseTest {
         return Objects.requireNonNull(database.get(name)).key();
     }
 
-    private ClientAuth client(EntityName name) {
-        return new ClientAuth(
+    private CephxClientAuthenticator client(EntityName name) {
+        return new CephxClientAuthenticator(
                 AuthSettings.defaults(EntityType.CLIENT),
                 name,
                 Keyring.of(name, keyOf(name)),
-                ClientAuth.CLIENT_SERVICES,
+                CephxClientAuthenticator.CLIENT_SERVICES,
                 random,
                 clock);
     }
 
-    private AuthenticatedPeer logIn(ClientAuth client) {
-        AuthServer.Exchange there = mon.begin(EntityType.CLIENT);
-        AuthClient.Exchange here = client.begin(EntityType.MON);
+    private AuthenticatedPeer logIn(CephxClientAuthenticator client) {
+        AuthServer.ServerAuthHandshake there = mon.begin(EntityType.CLIENT);
+        AuthClient.ClientAuthHandshake here = client.begin(EntityType.MON);
         AuthClient.Request request = here.request();
-        Reply.More more = (Reply.More) there.request(request.method(), ConnectionMode.CRC, request.payload());
+        Reply.NeedsMoreData more =
+                (Reply.NeedsMoreData) there.request(request.method(), ConnectionMode.CRC, request.payload());
         Reply.Done done = (Reply.Done) there.more(here.replyMore(more.payload()));
         here.done(done.peer().globalId(), ConnectionMode.CRC, done.payload());
         return done.peer();
     }
 
-    private ClientAuth loggedIn(EntityName name) {
-        ClientAuth client = client(name);
+    private CephxClientAuthenticator loggedIn(EntityName name) {
+        CephxClientAuthenticator client = client(name);
         logIn(client);
         return client;
     }
@@ -103,17 +104,17 @@ class CephxAbuseTest {
      * Presents a ticket to a service and returns the service's last reply, or null if the service cannot read the
      * ticket.
      */
-    private Reply show(AuthServer service, AuthClient.Exchange here) {
-        AuthServer.Exchange there = service.begin(EntityType.CLIENT);
+    private Reply show(AuthServer service, AuthClient.ClientAuthHandshake here) {
+        AuthServer.ServerAuthHandshake there = service.begin(EntityType.CLIENT);
         AuthClient.Request request = here.request();
         Reply first = there.request(request.method(), ConnectionMode.CRC, request.payload());
-        return first instanceof Reply.More more ? there.more(here.replyMore(more.payload())) : first;
+        return first instanceof Reply.NeedsMoreData more ? there.more(here.replyMore(more.payload())) : first;
     }
 
     @Test
     void aTicketThatHasEndedIsRefusedThoughItsSecretLives() {
-        ClientAuth client = loggedIn(GOOD);
-        AuthClient.Exchange kept = client.begin(EntityType.OSD);
+        CephxClientAuthenticator client = loggedIn(GOOD);
+        AuthClient.ClientAuthHandshake kept = client.begin(EntityType.OSD);
         assertThat(show(osd, kept)).isInstanceOf(Reply.Done.class);
         now = now.plus(TICKET).plusSeconds(1);
         rotate();
@@ -123,7 +124,7 @@ class CephxAbuseTest {
 
     @Test
     void aMainTicketThatHasEndedBringsNoMoreTickets() {
-        ClientAuth client = client(GOOD);
+        CephxClientAuthenticator client = client(GOOD);
         AuthenticatedPeer peer = logIn(client);
         now = now.plus(TICKET);
         Bytes kept = client.buildRequest();
@@ -134,34 +135,34 @@ class CephxAbuseTest {
 
     @Test
     void aConversationThatWasOverheardIsWorthNothingWhenItIsPlayedAgain() {
-        ClientAuth client = loggedIn(GOOD);
-        AuthClient.Exchange here = client.begin(EntityType.OSD);
-        AuthServer.Exchange first = osd.begin(EntityType.CLIENT);
+        CephxClientAuthenticator client = loggedIn(GOOD);
+        AuthClient.ClientAuthHandshake here = client.begin(EntityType.OSD);
+        AuthServer.ServerAuthHandshake first = osd.begin(EntityType.CLIENT);
         Bytes shown = here.request().payload();
-        Reply.More more = (Reply.More) first.request(AuthMethod.CEPHX, ConnectionMode.CRC, shown);
+        Reply.NeedsMoreData more = (Reply.NeedsMoreData) first.request(AuthMethod.CEPHX, ConnectionMode.CRC, shown);
         Bytes answer = here.replyMore(more.payload());
         assertThat(first.more(answer)).isInstanceOf(Reply.Done.class);
 
-        AuthServer.Exchange second = osd.begin(EntityType.CLIENT);
-        assertThat(second.request(AuthMethod.CEPHX, ConnectionMode.CRC, shown)).isInstanceOf(Reply.More.class);
+        AuthServer.ServerAuthHandshake second = osd.begin(EntityType.CLIENT);
+        assertThat(second.request(AuthMethod.CEPHX, ConnectionMode.CRC, shown)).isInstanceOf(Reply.NeedsMoreData.class);
         assertThat(second.more(answer)).as("the answer to another challenge").isInstanceOf(Reply.Denied.class);
         assertThat(second.more(shown)).as("no answer at all").isInstanceOf(Reply.Denied.class);
-        AuthServer.Exchange third = osd.begin(EntityType.CLIENT);
+        AuthServer.ServerAuthHandshake third = osd.begin(EntityType.CLIENT);
         assertThat(third.request(AuthMethod.CEPHX, ConnectionMode.CRC, answer))
                 .as("an answer before the question")
-                .isInstanceOf(Reply.More.class);
+                .isInstanceOf(Reply.NeedsMoreData.class);
     }
 
     @Test
     void aLoginThatWasOverheardIsWorthNothingWhenItIsPlayedAgain() {
-        AuthClient.Exchange here = client(GOOD).begin(EntityType.MON);
-        AuthServer.Exchange first = mon.begin(EntityType.CLIENT);
+        AuthClient.ClientAuthHandshake here = client(GOOD).begin(EntityType.MON);
+        AuthServer.ServerAuthHandshake first = mon.begin(EntityType.CLIENT);
         Bytes hello = here.request().payload();
-        Reply.More more = (Reply.More) first.request(AuthMethod.CEPHX, ConnectionMode.CRC, hello);
+        Reply.NeedsMoreData more = (Reply.NeedsMoreData) first.request(AuthMethod.CEPHX, ConnectionMode.CRC, hello);
         Bytes proof = here.replyMore(more.payload());
         assertThat(first.more(proof)).isInstanceOf(Reply.Done.class);
 
-        AuthServer.Exchange second = mon.begin(EntityType.CLIENT);
+        AuthServer.ServerAuthHandshake second = mon.begin(EntityType.CLIENT);
         second.request(AuthMethod.CEPHX, ConnectionMode.CRC, hello);
         assertThat(second.more(proof)).isInstanceOf(Reply.Denied.class);
     }
@@ -211,7 +212,7 @@ class CephxAbuseTest {
 
     @Test
     void aTicketForOneServiceOpensNoOther() {
-        ClientAuth client = loggedIn(GOOD);
+        CephxClientAuthenticator client = loggedIn(GOOD);
         for (EntityType other : List.of(EntityType.MON, EntityType.MGR)) {
             Bytes shown = client.begin(EntityType.OSD).request().payload();
             byte[] relabelled = shown.toArray();
@@ -230,14 +231,14 @@ class CephxAbuseTest {
 
     @Test
     void nobodyLogsInUnderAnothersName() {
-        AuthServer.Exchange there = mon.begin(EntityType.CLIENT);
+        AuthServer.ServerAuthHandshake there = mon.begin(EntityType.CLIENT);
         Bytes claim = new Encoder()
                 .u8(Cephx.MODE_MON)
                 .put(EntityName.CODEC, GOOD)
                 .u64(0)
                 .toBytes();
-        Reply.More more = (Reply.More) there.request(AuthMethod.CEPHX, ConnectionMode.CRC, claim);
-        AuthClient.Exchange evil = client(EVIL).begin(EntityType.MON);
+        Reply.NeedsMoreData more = (Reply.NeedsMoreData) there.request(AuthMethod.CEPHX, ConnectionMode.CRC, claim);
+        AuthClient.ClientAuthHandshake evil = client(EVIL).begin(EntityType.MON);
         evil.request();
         assertThat(there.more(evil.replyMore(more.payload()))).isInstanceOf(Reply.Denied.class);
     }
@@ -252,8 +253,8 @@ class CephxAbuseTest {
 
     @Test
     void aNumberIsNotReclaimedWithoutProofNorWithAnothersTicket() {
-        ClientAuth good = loggedIn(GOOD);
-        ClientAuth evil = loggedIn(EVIL);
+        CephxClientAuthenticator good = loggedIn(GOOD);
+        CephxClientAuthenticator evil = loggedIn(EVIL);
         ServiceTicketInfo ticketOfGood = new ServiceTicketInfo(
                 new AuthTicket(GOOD, good.globalId(), now, now.plus(TICKET), false, Bytes.EMPTY),
                 CryptoKey.generate(random, now));
@@ -271,13 +272,13 @@ class CephxAbuseTest {
 
     /** Logs in with the correct key, claiming a global id and presenting an old ticket. */
     private Reply claim(EntityName name, long globalId, TicketBlob oldTicket) {
-        AuthServer.Exchange there = mon.begin(EntityType.CLIENT);
+        AuthServer.ServerAuthHandshake there = mon.begin(EntityType.CLIENT);
         Bytes hello = new Encoder()
                 .u8(Cephx.MODE_MON)
                 .put(EntityName.CODEC, name)
                 .u64(globalId)
                 .toBytes();
-        Reply.More more = (Reply.More) there.request(AuthMethod.CEPHX, ConnectionMode.CRC, hello);
+        Reply.NeedsMoreData more = (Reply.NeedsMoreData) there.request(AuthMethod.CEPHX, ConnectionMode.CRC, hello);
         long challenge = new Decoder(more.payload().slice(1, 8)).u64();
         return there.more(new Encoder()
                 .u16(Cephx.GET_AUTH_SESSION_KEY)
@@ -291,9 +292,9 @@ class CephxAbuseTest {
 
     @Test
     void aServiceThatDoesNotAnswerTheClientsNonceIsNotBelieved() {
-        ClientAuth client = loggedIn(GOOD);
-        AuthClient.Exchange one = client.begin(EntityType.OSD);
-        AuthClient.Exchange other = client.begin(EntityType.OSD);
+        CephxClientAuthenticator client = loggedIn(GOOD);
+        AuthClient.ClientAuthHandshake one = client.begin(EntityType.OSD);
+        AuthClient.ClientAuthHandshake other = client.begin(EntityType.OSD);
         Reply.Done done = (Reply.Done) show(osd, one);
         assertThatThrownBy(() -> other.done(client.globalId(), ConnectionMode.CRC, done.payload()))
                 .isInstanceOf(AuthException.class);
@@ -305,11 +306,11 @@ class CephxAbuseTest {
 
     @Test
     void nobodyAnswersAServicesQuestionWithoutTheTicketsSessionKey() {
-        ClientAuth victim = loggedIn(GOOD);
+        CephxClientAuthenticator victim = loggedIn(GOOD);
         Bytes shown = victim.begin(EntityType.OSD).request().payload();
-        AuthServer.Exchange there = osd.begin(EntityType.CLIENT);
-        Reply.More more = (Reply.More) there.request(AuthMethod.CEPHX, ConnectionMode.CRC, shown);
-        AuthClient.Exchange thief = loggedIn(EVIL).begin(EntityType.OSD);
+        AuthServer.ServerAuthHandshake there = osd.begin(EntityType.CLIENT);
+        Reply.NeedsMoreData more = (Reply.NeedsMoreData) there.request(AuthMethod.CEPHX, ConnectionMode.CRC, shown);
+        AuthClient.ClientAuthHandshake thief = loggedIn(EVIL).begin(EntityType.OSD);
         assertThatThrownBy(() -> thief.replyMore(more.payload())).isInstanceOf(MalformedInput.class);
     }
 
@@ -317,7 +318,7 @@ class CephxAbuseTest {
     void withShortLivedTicketsThoseWhoRenewAreServedForEverAndOthersAreNot() {
         EntityName osdName = EntityName.parse("osd.0");
         database.put(osdName, new EntityAuth(CryptoKey.generate(random, now), Map.of("mon", "allow profile osd")));
-        ClientAuth daemon = new ClientAuth(
+        CephxClientAuthenticator daemon = new CephxClientAuthenticator(
                 AuthSettings.defaults(EntityType.OSD),
                 osdName,
                 Keyring.of(osdName, keyOf(osdName)),
@@ -327,9 +328,9 @@ class CephxAbuseTest {
         AuthenticatedPeer daemonsPeer = logIn(daemon);
         ServiceAuthServer service =
                 new ServiceAuthServer(AuthSettings.defaults(EntityType.OSD), daemon.rotatingKeys(), random);
-        ClientAuth client = client(GOOD);
+        CephxClientAuthenticator client = client(GOOD);
         AuthenticatedPeer peer = logIn(client);
-        ClientAuth idle = loggedIn(EVIL);
+        CephxClientAuthenticator idle = loggedIn(EVIL);
         List<Long> secrets = new ArrayList<>();
         for (int second = 0; second < 4 * 3600; second += 10) {
             rotate(); // The leading monitor does this regularly.
@@ -358,7 +359,7 @@ class CephxAbuseTest {
         assertThat(secrets).as("a generation every 7.5 minutes").hasSizeBetween(31, 34);
     }
 
-    private void renew(ClientAuth who, AuthenticatedPeer peer, Bytes request) {
+    private void renew(CephxClientAuthenticator who, AuthenticatedPeer peer, Bytes request) {
         MonAuthServer.RenewalReply reply = mon.renew(peer, request);
         who.handleReply(reply.result(), reply.payload());
     }

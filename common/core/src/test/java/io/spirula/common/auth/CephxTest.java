@@ -59,8 +59,8 @@ class CephxTest {
         return CryptoKey.generate(random, now);
     }
 
-    private ClientAuth client(EntityName name, CryptoKey key) {
-        return new ClientAuth(
+    private CephxClientAuthenticator client(EntityName name, CryptoKey key) {
+        return new CephxClientAuthenticator(
                 AuthSettings.defaults(name.type()),
                 name,
                 Keyring.of(name, key),
@@ -69,15 +69,16 @@ class CephxTest {
                 clock);
     }
 
-    private ClientAuth client(EntityName name) {
+    private CephxClientAuthenticator client(EntityName name) {
         return client(name, Objects.requireNonNull(database.get(name)).key());
     }
 
-    private Reply logIn(ClientAuth client) {
-        AuthServer.Exchange there = mon.begin(EntityType.CLIENT);
-        AuthClient.Exchange here = client.begin(EntityType.MON);
+    private Reply logIn(CephxClientAuthenticator client) {
+        AuthServer.ServerAuthHandshake there = mon.begin(EntityType.CLIENT);
+        AuthClient.ClientAuthHandshake here = client.begin(EntityType.MON);
         AuthClient.Request request = here.request();
-        Reply.More more = (Reply.More) there.request(request.method(), ConnectionMode.SECURE, request.payload());
+        Reply.NeedsMoreData more =
+                (Reply.NeedsMoreData) there.request(request.method(), ConnectionMode.SECURE, request.payload());
         Reply reply = there.more(here.replyMore(more.payload()));
         if (reply instanceof Reply.Done done) {
             AuthClient.SessionSecrets outcome =
@@ -90,7 +91,7 @@ class CephxTest {
 
     @Test
     void aClientLogsInAndHasTickets() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         Reply.Done done = (Reply.Done) logIn(client);
         assertThat(done.peer().name()).isEqualTo(ADMIN);
         assertThat(done.peer().login()).isEqualTo(database.get(ADMIN));
@@ -111,7 +112,7 @@ class CephxTest {
 
     @Test
     void aNumberIsReclaimedWithItsTicketOnly() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         logIn(client);
         assertThat(logIn(client)).isInstanceOf(Reply.Done.class);
         assertThat(client.globalId()).isEqualTo(4100);
@@ -123,14 +124,15 @@ class CephxTest {
 
     @Test
     void concurrentLoginsAtTwoMonitorsDoNotInterfere() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         logIn(client);
-        AuthServer.Exchange[] there = {mon.begin(EntityType.CLIENT), mon.begin(EntityType.CLIENT)};
-        AuthClient.Exchange[] here = {client.begin(EntityType.MON), client.begin(EntityType.MON)};
+        AuthServer.ServerAuthHandshake[] there = {mon.begin(EntityType.CLIENT), mon.begin(EntityType.CLIENT)};
+        AuthClient.ClientAuthHandshake[] here = {client.begin(EntityType.MON), client.begin(EntityType.MON)};
         Reply.Done[] done = new Reply.Done[2];
         for (int i = 0; i < 2; i++) {
             AuthClient.Request request = here[i].request();
-            Reply.More more = (Reply.More) there[i].request(request.method(), ConnectionMode.SECURE, request.payload());
+            Reply.NeedsMoreData more =
+                    (Reply.NeedsMoreData) there[i].request(request.method(), ConnectionMode.SECURE, request.payload());
             done[i] = (Reply.Done) there[i].more(here[i].replyMore(more.payload()));
         }
         for (int i = 0; i < 2; i++) {
@@ -141,7 +143,7 @@ class CephxTest {
 
     @Test
     void ticketsAreRenewedOverTheSession() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         var peer = ((Reply.Done) logIn(client)).peer();
         now = now.plus(Duration.ofMinutes(50));
         assertThat(client.needsTickets()).isTrue();
@@ -153,16 +155,16 @@ class CephxTest {
         assertThat(client.needsTickets()).isFalse();
     }
 
-    private void renew(ClientAuth client, AuthenticatedPeer peer) {
+    private void renew(CephxClientAuthenticator client, AuthenticatedPeer peer) {
         MonAuthServer.RenewalReply reply = mon.renew(peer, client.buildRequest());
         client.handleReply(reply.result(), reply.payload());
     }
 
     @Test
     void aServiceChecksTicketsWithTheKeysThatItFetched() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         logIn(client);
-        ClientAuth osd = client(OSD);
+        CephxClientAuthenticator osd = client(OSD);
         var peer = ((Reply.Done) logIn(osd)).peer();
         assertThat(osd.needsRotatingKeys()).isTrue();
         MonAuthServer.RenewalReply reply = mon.renew(peer, osd.buildRotatingRequest());
@@ -171,10 +173,11 @@ class CephxTest {
 
         ServiceAuthServer service =
                 new ServiceAuthServer(AuthSettings.defaults(EntityType.OSD), osd.rotatingKeys(), random);
-        AuthServer.Exchange there = service.begin(EntityType.CLIENT);
-        AuthClient.Exchange here = client.begin(EntityType.OSD);
+        AuthServer.ServerAuthHandshake there = service.begin(EntityType.CLIENT);
+        AuthClient.ClientAuthHandshake here = client.begin(EntityType.OSD);
         AuthClient.Request request = here.request();
-        Reply.More more = (Reply.More) there.request(request.method(), ConnectionMode.CRC, request.payload());
+        Reply.NeedsMoreData more =
+                (Reply.NeedsMoreData) there.request(request.method(), ConnectionMode.CRC, request.payload());
         Reply.Done done = (Reply.Done) there.more(here.replyMore(more.payload()));
         assertThat(here.done(4100, ConnectionMode.CRC, done.payload())).isEqualTo(done.secrets());
         assertThat(done.peer().globalId()).isEqualTo(4100);
@@ -188,17 +191,17 @@ class CephxTest {
                 .isInstanceOf(Reply.Denied.class);
     }
 
-    private ClientAuth newEntity(EntityName name, KeyType type) {
+    private CephxClientAuthenticator newEntity(EntityName name, KeyType type) {
         database.put(name, new EntityAuth(CryptoKey.generate(type, random, now), Map.of("mon", "allow r")));
         return client(name);
     }
 
     /** Connects a client to a service. Returns the length of the session key in bytes. */
-    private int sessionKeyBytes(ClientAuth client, EntityType service, ServiceKeys secrets) {
-        AuthServer.Exchange there =
+    private int sessionKeyBytes(CephxClientAuthenticator client, EntityType service, TicketSecretSource secrets) {
+        AuthServer.ServerAuthHandshake there =
                 new ServiceAuthServer(AuthSettings.defaults(service), secrets, random).begin(EntityType.CLIENT);
-        AuthClient.Exchange here = client.begin(service);
-        Reply.More more = (Reply.More) there.request(
+        AuthClient.ClientAuthHandshake here = client.begin(service);
+        Reply.NeedsMoreData more = (Reply.NeedsMoreData) there.request(
                 AuthMethod.CEPHX, ConnectionMode.SECURE, here.request().payload());
         Reply.Done done = (Reply.Done) there.more(here.replyMore(more.payload()));
         assertThat(here.done(4100, ConnectionMode.SECURE, done.payload())).isEqualTo(done.secrets());
@@ -217,10 +220,10 @@ class CephxTest {
     void aSessionKeyHasTheStrongestTypeThatClientAndServiceSupport(
             KeyType ofClient, String daemonName, KeyType ofDaemon, int expectedBytes) {
         EntityName name = EntityName.parse(daemonName);
-        ClientAuth daemon = newEntity(name, ofDaemon);
+        CephxClientAuthenticator daemon = newEntity(name, ofDaemon);
         var secrets = mon.renew(((Reply.Done) logIn(daemon)).peer(), daemon.buildRotatingRequest());
         daemon.handleReply(secrets.result(), secrets.payload());
-        ClientAuth client = newEntity(ADMIN, ofClient);
+        CephxClientAuthenticator client = newEntity(ADMIN, ofClient);
         Reply.Done login = (Reply.Done) logIn(client);
         assertThat(login.secrets().sessionKey().size()).isEqualTo(ofClient.secretBytes());
         assertThat(sessionKeyBytes(client, name.type(), daemon.rotatingKeys())).isEqualTo(expectedBytes);
@@ -233,7 +236,7 @@ class CephxTest {
 
     @Test
     void aForbiddenTypeGetsNeitherALoginNorTicketsAndLeavesTheSecrets() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         var peer = ((Reply.Done) logIn(client)).peer();
         policy = new KeyTypePolicy(0, 1, List.of(KeyType.AES256K.code()), 1);
         now = now.plus(Duration.ofMinutes(50));
@@ -253,7 +256,7 @@ class CephxTest {
 
     @Test
     void afterTheServiceSecretsWereReplacedAClientRenewsItsTicketsImmediately() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         var peer = ((Reply.Done) logIn(client)).peer();
         var kept = new TreeMap<>(Map.of(EntityType.AUTH, keys.rotating().of(EntityType.AUTH)));
         keys.setRotating(new RotatingKeys(kept).rotated(now, TicketLifetimes.DEFAULT, policy, random));
@@ -268,7 +271,7 @@ class CephxTest {
 
     @Test
     void aTicketForOneServiceIsWorthNothingAtAnother() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         logIn(client);
         AuthClient.Request osdTicket = client.begin(EntityType.OSD).request();
         assertThat(mon.begin(EntityType.CLIENT).request(osdTicket.method(), ConnectionMode.CRC, osdTicket.payload()))
@@ -287,19 +290,19 @@ class CephxTest {
 
     @Test
     void anAnswerWithoutTheChallengeIsRefused() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         logIn(client);
-        AuthServer.Exchange there =
+        AuthServer.ServerAuthHandshake there =
                 new ServiceAuthServer(AuthSettings.defaults(EntityType.OSD), keys, random).begin(EntityType.CLIENT);
         AuthClient.Request request = client.begin(EntityType.OSD).request();
         assertThat(there.request(request.method(), ConnectionMode.CRC, request.payload()))
-                .isInstanceOf(Reply.More.class);
+                .isInstanceOf(Reply.NeedsMoreData.class);
         assertThat(there.more(request.payload())).isInstanceOf(Reply.Denied.class);
     }
 
     @Test
     void damagedRequestsAreRefusedAndNothingWorse() {
-        ClientAuth client = client(ADMIN);
+        CephxClientAuthenticator client = client(ADMIN);
         var peer = ((Reply.Done) logIn(client)).peer();
         now = now.plus(Duration.ofMinutes(50));
         byte[] good = client.buildRequest().toArray();
@@ -309,7 +312,7 @@ class CephxTest {
                 bad[random.nextInt(bad.length)] ^= (byte) (1 + random.nextInt(255));
             }
             assertThat(mon.renew(peer, Bytes.wrap(bad))).isNotNull();
-            AuthServer.Exchange exchange = mon.begin(EntityType.CLIENT);
+            AuthServer.ServerAuthHandshake exchange = mon.begin(EntityType.CLIENT);
             try {
                 exchange.request(AuthMethod.CEPHX, ConnectionMode.CRC, Bytes.wrap(bad));
                 exchange.more(Bytes.wrap(bad));
@@ -369,11 +372,11 @@ class CephxTest {
 
     @Test
     void withoutAKeyThereIsAClearError() {
-        ClientAuth client = new ClientAuth(
+        CephxClientAuthenticator client = new CephxClientAuthenticator(
                 AuthSettings.of(EntityType.CLIENT, "cephx", "cephx", "cephx"),
                 ADMIN,
                 Keyring.EMPTY,
-                ClientAuth.CLIENT_SERVICES,
+                CephxClientAuthenticator.CLIENT_SERVICES,
                 random,
                 clock);
         assertThatThrownBy(() -> client.begin(EntityType.MON))

@@ -62,11 +62,11 @@ class RecordedCephxTest {
         CryptoKey key = CryptoKey.CODEC.fromBytes(next("key"));
         assertThat(key.type()).isEqualTo(ofKey);
         now = key.created();
-        ClientAuth client = new ClientAuth(
+        CephxClientAuthenticator client = new CephxClientAuthenticator(
                 AuthSettings.defaults(EntityType.OSD),
                 NAME,
                 Keyring.of(NAME, key),
-                ClientAuth.CLIENT_SERVICES,
+                CephxClientAuthenticator.CLIENT_SERVICES,
                 CONSTANT,
                 clock);
 
@@ -89,8 +89,8 @@ class RecordedCephxTest {
         assertThat(lines).isEmpty();
     }
 
-    private AuthClient.SessionSecrets connect(ClientAuth client, EntityType peer) {
-        AuthClient.Exchange exchange = client.begin(peer);
+    private AuthClient.SessionSecrets connect(CephxClientAuthenticator client, EntityType peer) {
+        AuthClient.ClientAuthHandshake exchange = client.begin(peer);
         assertThat(exchange.request().payload()).isEqualTo(next("request"));
         assertThat(exchange.replyMore(next("challenge"))).isEqualTo(next("answer"));
         long globalId = new Decoder(next("id")).u64();
@@ -99,18 +99,18 @@ class RecordedCephxTest {
         return outcome;
     }
 
-    private void ask(ClientAuth client, Bytes request) {
+    private void ask(CephxClientAuthenticator client, Bytes request) {
         assertThat(request).isEqualTo(next("ask"));
         client.handleReply(0, next("reply"));
     }
 
     /** Only a ticket with a secret of type {@code aes} needs the setting for unsealed tickets. */
-    private static void ourServiceAcceptsTheTicket(ClientAuth client, KeyType ofSecrets) {
+    private static void ourServiceAcceptsTheTicket(CephxClientAuthenticator client, KeyType ofSecrets) {
         AuthSettings settings = AuthSettings.defaults(EntityType.OSD).withUnsealedTickets(ofSecrets == KeyType.AES);
-        AuthServer.Exchange there =
+        AuthServer.ServerAuthHandshake there =
                 new ServiceAuthServer(settings, client.rotatingKeys(), CONSTANT).begin(EntityType.OSD);
-        AuthClient.Exchange here = client.begin(EntityType.OSD);
-        Reply.More more = (Reply.More) there.request(
+        AuthClient.ClientAuthHandshake here = client.begin(EntityType.OSD);
+        Reply.NeedsMoreData more = (Reply.NeedsMoreData) there.request(
                 AuthMethod.CEPHX, ConnectionMode.CRC, here.request().payload());
         Reply.Done done = (Reply.Done) there.more(here.replyMore(more.payload()));
         assertThat(done.peer().name()).isEqualTo(NAME);

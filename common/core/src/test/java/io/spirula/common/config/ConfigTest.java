@@ -245,7 +245,7 @@ class ConfigTest {
     @Test
     void whatIsMadeOfOptionsIsMadeAnewWhenTheyChangeAndOnlyARealChangeIsTold() {
         Config config = Config.of(EntityName.parse("osd.0"), CephConf.EMPTY);
-        LiveSettings<Duration> grace = LiveSettings.of(config, c -> c.get(OSD_HEARTBEAT_GRACE));
+        ConfigDerivedValue<Duration> grace = ConfigDerivedValue.of(config, c -> c.get(OSD_HEARTBEAT_GRACE));
         List<Duration> heard = new ArrayList<>();
         grace.whenChanged(heard::add);
         config.setMonitors(Map.of("osd_max_scrubs", "2", "osd_heartbeat_grace", "20"));

@@ -17,7 +17,7 @@ class OptionReferenceTest {
     void theReferenceIsCurrent() throws IOException {
         String old = Files.readString(PAGE);
         StringBuilder page = new StringBuilder(old.substring(0, old.indexOf(MARK)) + MARK);
-        for (SettingGroup group : OptionTable.GROUPS) {
+        for (SettingDeclarations group : OptionTable.GROUPS) {
             page.append("\n## " + group.title
                     + "\n\n| option | type | default | read | meaning |\n|---|---|---|---|---|\n");
             group.options.stream()
@@ -35,7 +35,7 @@ class OptionReferenceTest {
 
     @Test
     void noOptionIsDeclaredTwice() {
-        for (SettingGroup group : OptionTable.GROUPS) {
+        for (SettingDeclarations group : OptionTable.GROUPS) {
             assertThat(OptionTable.all()).containsAll(group.options);
         }
     }

@@ -16,7 +16,7 @@ class OptionSupportCheckTest {
         for (Option option : OptionTable.all()) {
             assertThat(OptionSupportCheck.refusal(option.name(), "x=true") != null)
                     .as(option.name())
-                    .isEqualTo(option.effect() == Option.Effect.PROMISE);
+                    .isEqualTo(option.effect() == Option.SupportLevel.PROMISE);
         }
     }
 

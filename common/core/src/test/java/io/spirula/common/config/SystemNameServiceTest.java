@@ -34,12 +34,12 @@ class SystemNameServiceTest {
                 .address("a.example.test", "10.0.0.1")
                 .address("a.example.test", "fd00::1")
                 .address("b.example.test", "10.0.0.2");
-        List<NameService.ServiceHost> found =
+        List<DnsNameService.SrvRecord> found =
                 new SystemNameService(PATIENCE, dns.url(), List.of()).services("_ceph-mon._tcp.example.test");
         assertThat(found)
                 .containsExactlyInAnyOrder(
-                        new NameService.ServiceHost("a.example.test", ips("10.0.0.1", "fd00::1"), 3300, 10, 60),
-                        new NameService.ServiceHost("b.example.test", ips("10.0.0.2"), 6789, 20, 40));
+                        new DnsNameService.SrvRecord("a.example.test", ips("10.0.0.1", "fd00::1"), 3300, 10, 60),
+                        new DnsNameService.SrvRecord("b.example.test", ips("10.0.0.2"), 6789, 20, 40));
     }
 
     private static List<InetAddress> ips(String... literals) throws IOException {

@@ -52,7 +52,7 @@ class ScatteredBytesTest {
         new Random(piece).nextBytes(data);
         Bytes lent = PooledBuffer.wrap(
                 ByteBuffer.allocateDirect(data.length).put(data).flip(), null, () -> {});
-        ScatteredBytes.RangeList backwards = place -> {
+        ScatteredBytes.RangeEnumerator backwards = place -> {
             for (int i = 19; i >= 0; i--) {
                 place.at(0, i * piece, piece);
             }

@@ -18,7 +18,7 @@ class OsdMapTest {
 
     @Test
     void anOsdThatBootsIsUpAndOneThatIsMarkedDownIsNot() {
-        OsdMap map = SimpleOsdMap.of(FSID, NOW, 3);
+        OsdMap map = InitialOsdMap.of(FSID, NOW, 3);
         EntityAddrs addrs = EntityAddrs.of(CLIENT);
         OsdMap up = map.apply(OsdMapIncremental.after(map)
                 .putUp(1, addrs, addrs, addrs, addrs)

@@ -51,7 +51,7 @@ class OtherMapsTest {
         MgrMap map = MgrMap.CODEC.fromBytes(MGR_MAP);
         assertThat(map.encoded().hex()).isEqualTo(MGR_MAP.hex());
         assertThat(map.activeName()).isEqualTo("x");
-        assertThat(map.clients()).extracting(MgrMap.Client::name).containsExactly("rbd_support", "volumes");
+        assertThat(map.clients()).extracting(MgrMap.ModuleRadosClient::name).containsExactly("rbd_support", "volumes");
     }
 
     @Test

@@ -6,10 +6,10 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
+import io.spirula.crush.InitialCrushMap;
 import io.spirula.crush.Rule;
-import io.spirula.crush.RuleConstraints;
+import io.spirula.crush.RulePlacementVerifier;
 import io.spirula.crush.RuleStep;
-import io.spirula.crush.SimpleCrushMap;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ final class RandomUpmaps {
             pools.put(id, pool(number, crush));
             names.put(id, "pool" + id);
         }
-        OsdMap map = SimpleOsdMap.of(Uuid.ZERO, Instant.ofEpochSecond(1_800_000_000L), osds).toBuilder()
+        OsdMap map = InitialOsdMap.of(Uuid.ZERO, Instant.ofEpochSecond(1_800_000_000L), osds).toBuilder()
                 .epoch(1)
                 .osds(rows)
                 .crush(crush)
@@ -67,7 +67,7 @@ final class RandomUpmaps {
     }
 
     private CrushMap crush() {
-        CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
+        CrushEditor editor = new CrushEditor(InitialCrushMap.of(0));
         int racks = random.nextInt(1, 4);
         int hosts = 0;
         for (int rack = 0; rack < racks; rack++) {
@@ -156,7 +156,7 @@ final class RandomUpmaps {
      * check whether the OSDs are still below the buckets that the rule takes.
      */
     private static boolean isUncheckedByUpstream(OsdMap map, long pool, List<Integer> members) {
-        RuleConstraints rule = map.ruleConstraints(Objects.requireNonNull(map.pool(pool)));
+        RulePlacementVerifier rule = map.ruleConstraints(Objects.requireNonNull(map.pool(pool)));
         return rule != null
                 && members.stream().anyMatch(osd -> !map.isIn(osd))
                 && members.stream().anyMatch(osd -> osd != UpActing.NONE && !rule.hasWeight(osd));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.NameService;
+import io.spirula.common.config.DnsNameService;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.types.EntityName;
 import java.net.InetAddress;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the initial monitors are found from a configuration, with a DNS server of the test. */
 class InitialMonitorsTest {
-    private static final NameService DNS = new NameService() {
+    private static final DnsNameService DNS = new DnsNameService() {
         private final Map<String, List<InetAddress>> hosts =
                 Map.of("mons", ips("10.0.0.1", "10.0.0.2", "10.0.0.3"), "one", ips("10.0.0.9"));
 
@@ -35,13 +35,13 @@ class InitialMonitorsTest {
         }
 
         @Override
-        public List<ServiceHost> services(String name) {
+        public List<SrvRecord> services(String name) {
             return switch (name) {
                 case "_ceph-mon._tcp" ->
                     List.of(
-                            new ServiceHost("a", ips("10.1.0.1"), 3300, 10, 60),
-                            new ServiceHost("b", ips("10.1.0.2"), 6789, 20, 40));
-                case "_store._tcp.example.com" -> List.of(new ServiceHost("c", ips("10.1.0.3"), 7777, 0, 0));
+                            new SrvRecord("a", ips("10.1.0.1"), 3300, 10, 60),
+                            new SrvRecord("b", ips("10.1.0.2"), 6789, 20, 40));
+                case "_store._tcp.example.com" -> List.of(new SrvRecord("c", ips("10.1.0.3"), 7777, 0, 0));
                 default -> List.of();
             };
         }

@@ -59,7 +59,7 @@ class HostileBytesTest {
     private static Transport.LinkHandler sender(byte[] bytes, boolean[] ended) {
         return new Transport.LinkHandler() {
             @Override
-            public void connected(Transport.Link link) {
+            public void connected(Transport.ByteStreamConnection link) {
                 link.write(bytes, 0, bytes.length);
                 link.flush();
             }
@@ -204,7 +204,7 @@ class HostileBytesTest {
     }
 
     /** A link that only records the written bytes. */
-    static final class Recording implements Transport.Link {
+    static final class Recording implements Transport.ByteStreamConnection {
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         byte[] bytes() {

@@ -3,7 +3,7 @@ package io.spirula.common.msgr;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyServer;
@@ -117,11 +117,11 @@ class LossySessionTest {
 
     /** @param nonces determines the address that the client states */
     private AsyncMessenger client(EntityName name, Keyring keyring, Random nonces) {
-        ClientAuth auth = new ClientAuth(
+        CephxClientAuthenticator auth = new CephxClientAuthenticator(
                 AuthSettings.defaults(EntityType.CLIENT),
                 name,
                 keyring,
-                ClientAuth.CLIENT_SERVICES,
+                CephxClientAuthenticator.CLIENT_SERVICES,
                 random,
                 reactor.clock());
         AsyncMessenger messenger = new AsyncMessenger(
@@ -540,9 +540,9 @@ class LossySessionTest {
         server(RawMessage::new);
         connectAs("a");
         Connection client = serverLog.accepted.getFirst();
-        RequestCost copy = client.newRequestCost();
-        RequestCost laterCopy = client.newRequestCost();
-        RequestCost write = client.newRequestCost();
+        RequestCostAccount copy = client.newRequestCost();
+        RequestCostAccount laterCopy = client.newRequestCost();
+        RequestCostAccount write = client.newRequestCost();
         copy.dependOnAnotherObject();
         laterCopy.dependOnAnotherObject();
         copy.allocate(MEMORY);
@@ -557,9 +557,9 @@ class LossySessionTest {
     void onlyTheOldestRequestOfAKeyRunsWhileItsMemoryIsUsedUp() {
         server(RawMessage::new);
         List.of("a", "a", "b").forEach(this::connectAs);
-        List<RequestCost> costs =
+        List<RequestCostAccount> costs =
                 serverLog.accepted.stream().map(Connection::newRequestCost).toList();
-        List<RequestCost> resumed = new ArrayList<>();
+        List<RequestCostAccount> resumed = new ArrayList<>();
         costs.getFirst().allocate(MEMORY);
         assertThat(costs).map(cost -> cost.mayProceed(() -> resumed.add(cost))).containsExactly(true, false, true);
         costs.getFirst().release();

@@ -80,7 +80,7 @@ class UpstreamBytesTest {
         server.bind(EntityAddr.msgr2("127.0.0.1", 13520, 0));
         network.transport().connect(server.addrs().front(), new Transport.LinkHandler() {
             @Override
-            public void connected(Transport.Link link) {
+            public void connected(Transport.ByteStreamConnection link) {
                 for (int at = 0; at < UPSTREAM.length; at += piece) {
                     link.write(UPSTREAM, at, Math.min(piece, UPSTREAM.length - at));
                     link.flush();

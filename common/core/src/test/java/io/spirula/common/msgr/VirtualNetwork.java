@@ -123,7 +123,7 @@ final class VirtualNetwork {
         }
     }
 
-    private final class End implements Transport.Link, Transport.ByteSource {
+    private final class End implements Transport.ByteStreamConnection, Transport.ByteSource {
         private final Pipe pipe;
         private final Transport.LinkHandler handler;
         private final int localPort;

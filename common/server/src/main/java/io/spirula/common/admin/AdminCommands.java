@@ -2,12 +2,12 @@ package io.spirula.common.admin;
 
 import static io.spirula.common.command.Json.answer;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;
@@ -38,7 +38,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         table.add("1", "", "", "r", this::perfDump);
         table.add("perfcounters_schema", "", "", "r", c -> answer(c, Json.written(counters::schema)));
         table.add("2", "", "", "r", c -> answer(c, Json.written(counters::schema)));
-        table.add("dump_mempools", "get mempool stats", "", "r", c -> answer(c, MemoryPools.dump()));
+        table.add("dump_mempools", "get mempool stats", "", "r", c -> answer(c, MempoolDump.dump()));
         table.add(
                 "perf reset name=var,type=CephString",
                 "perf reset <name>: perf reset all or one perfcounter name",
@@ -48,14 +48,15 @@ public record AdminCommands(Config config, PerfRegistry counters) {
     }
 
     private static void about(CommandTable table) {
-        table.add("0", "", "", "r", c -> Outcome.output("2")); // The version of the admin socket's protocol.
+        table.add(
+                "0", "", "", "r", c -> CommandHandlerResult.output("2")); // The version of the admin socket's protocol.
         table.add("version", "get ceph version", "", "r", c -> answer(c, version()));
         table.add(
                 "git_version",
                 "get git sha1",
                 "",
                 "r",
-                c -> answer(c, Json.object().put("git_version", CephRelease.COMMIT)));
+                c -> answer(c, Json.object().put("git_version", ReportedCephVersion.COMMIT)));
         table.add("help", "list available commands", "", "r", c -> {
             Json all = Json.object();
             table.all().stream()
@@ -69,8 +70,8 @@ public record AdminCommands(Config config, PerfRegistry counters) {
 
     public static Json version() {
         return Json.object()
-                .put("version", CephRelease.VERSION)
-                .put("release", CephRelease.NAME)
+                .put("version", ReportedCephVersion.VERSION)
+                .put("release", ReportedCephVersion.NAME)
                 .put("release_type", "stable");
     }
 
@@ -107,7 +108,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
     }
 
     /** Handles {@code config show}: lists all options with their current values. Ceph: md_config_t::show_config. */
-    private Outcome show(CommandCall call) {
+    private CommandHandlerResult show(CommandInvocation call) {
         Json all = Json.object().put("name", config.name().toString()).put("cluster", config.cluster());
         OptionTable.sorted().forEach(option -> all.put(option.name(), config.value(option)));
         return answer(call, all);
@@ -117,25 +118,25 @@ public record AdminCommands(Config config, PerfRegistry counters) {
      * Handles {@code config diff}: lists an option's value in each configuration source. Covers the option
      * {@code only}, or, if that is empty, all options that any source sets.
      */
-    private Outcome diff(CommandCall call, String only) {
+    private CommandHandlerResult diff(CommandInvocation call, String only) {
         Json diff = Json.object();
         for (Option option : OptionTable.sorted()) {
             Map<Config.Source, String> sources = config.sources(option);
             if (only.isEmpty() ? sources.size() > 1 : only.equals(option.name())) {
                 OptionType type = option.type();
                 Json one = Json.object();
-                sources.forEach((source, value) -> one.put(source.toString(), OptionDescription.json(type, value)));
-                diff.put(option.name(), one.put("final", OptionDescription.json(type, config.value(option))));
+                sources.forEach((source, value) -> one.put(source.toString(), OptionHelpFormatter.json(type, value)));
+                diff.put(option.name(), one.put("final", OptionHelpFormatter.json(type, config.value(option))));
             }
         }
         return answer(call, Json.object().put("diff", diff));
     }
 
-    private static Option known(CommandCall call) {
+    private static Option known(CommandInvocation call) {
         return known(call, Errno.ENOENT, "error getting '" + call.string("var") + "'");
     }
 
-    private static Option known(CommandCall call, int errno, String complaint) {
+    private static Option known(CommandInvocation call, int errno, String complaint) {
         Option option = OptionTable.find(call.string("var").replace('-', '_').replace(' ', '_'));
         if (option == null) {
             throw new CommandException(errno, because(complaint, errno));
@@ -147,20 +148,20 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         return complaint + ": (" + errno + ") " + Errno.textOf(errno);
     }
 
-    private Outcome get(CommandCall call) {
+    private CommandHandlerResult get(CommandInvocation call) {
         int errno = call.string("var").isEmpty() ? Errno.EINVAL : Errno.ENOENT;
         Option option = known(call, errno, "error getting '" + call.string("var") + "'");
         return answer(call, Json.object().put(option.name(), config.value(option)));
     }
 
-    private Outcome help(CommandCall call) {
+    private CommandHandlerResult help(CommandInvocation call) {
         if (!call.has("var")) {
-            return answer(call, Json.object().put("options", Json.list(OptionTable.all(), OptionDescription::json)));
+            return answer(call, Json.object().put("options", Json.list(OptionTable.all(), OptionHelpFormatter::json)));
         }
-        return answer(call, Json.object().put("option", OptionDescription.json(known(call))));
+        return answer(call, Json.object().put("option", OptionHelpFormatter.json(known(call))));
     }
 
-    private Outcome set(CommandCall call) {
+    private CommandHandlerResult set(CommandInvocation call) {
         String value = String.join(" ", call.strings("val"));
         String what = "error setting '" + call.string("var") + "' to '" + value + "'";
         Option option = known(call, Errno.ENOENT, what);
@@ -168,7 +169,8 @@ public record AdminCommands(Config config, PerfRegistry counters) {
             String text = apply(option, value);
             return answer(call, Json.object().put("success", text));
         } catch (InvalidOptionValue e) {
-            return Outcome.refused(e.errno(), e.errno() == Errno.EOPNOTSUPP ? e.text() : because(what, e.errno()));
+            return CommandHandlerResult.refused(
+                    e.errno(), e.errno() == Errno.EOPNOTSUPP ? e.text() : because(what, e.errno()));
         }
     }
 
@@ -183,12 +185,12 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         return option.name() + " = '" + normalized + "' " + (remark.isEmpty() ? "" : "(" + remark + ") ");
     }
 
-    private Outcome unset(CommandCall call) {
+    private CommandHandlerResult unset(CommandInvocation call) {
         String what = "error unsetting '" + call.string("var") + "'";
         Option option = known(call, Errno.EINVAL, what);
         boolean was = config.sources(option).containsKey(Config.Source.OVERRIDE);
         config.set(option.name(), null);
-        Outcome done = answer(call, Json.object());
+        CommandHandlerResult done = answer(call, Json.object());
         return was ? done.withText(option.name() + " = '" + config.value(option) + "' ") : done;
     }
 
@@ -196,7 +198,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
      * Handles {@code injectargs}: sets options that are written as on a command line, in one or several arguments. If
      * one is invalid, sets none.
      */
-    private Outcome inject(CommandCall call) {
+    private CommandHandlerResult inject(CommandInvocation call) {
         List<String> words = new ArrayList<>();
         call.strings("injected_args")
                 .forEach(a -> words.addAll(List.of(a.strip().split("\\s+"))));
@@ -219,7 +221,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
             try {
                 config.settable(option, value);
             } catch (InvalidOptionValue e) {
-                return Outcome.refused(
+                return CommandHandlerResult.refused(
                         e.errno(),
                         e.errno() == Errno.EOPNOTSUPP
                                 ? e.text()
@@ -229,7 +231,8 @@ public record AdminCommands(Config config, PerfRegistry counters) {
             changes.add(() -> said.append(apply(option, value)));
         }
         if (!unknown.isEmpty()) {
-            return Outcome.refused(Errno.EINVAL, " failed to parse arguments: " + String.join(",", unknown) + "\n");
+            return CommandHandlerResult.refused(
+                    Errno.EINVAL, " failed to parse arguments: " + String.join(",", unknown) + "\n");
         }
         changes.forEach(Runnable::run);
         return answer(call, Json.object()).withText(said.toString());
@@ -245,12 +248,12 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         return option != null && option.type() == OptionType.BOOL ? "--" + name + "=" + word.equals("--" + name) : word;
     }
 
-    private Outcome perfDump(CommandCall call) {
+    private CommandHandlerResult perfDump(CommandInvocation call) {
         return answer(
                 call, Json.written(out -> counters.dump(call.string("logger", ""), call.string("counter", ""), out)));
     }
 
-    private Outcome perfReset(CommandCall call) {
+    private CommandHandlerResult perfReset(CommandInvocation call) {
         String name = call.string("var");
         return answer(
                 call,

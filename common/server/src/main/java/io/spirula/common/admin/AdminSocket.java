@@ -1,10 +1,10 @@
 package io.spirula.common.admin;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
 import io.spirula.common.env.Reactor;
@@ -144,23 +144,24 @@ public final class AdminSocket implements AutoCloseable {
         String json = text.stripLeading().startsWith("{")
                 ? text
                 : Json.render(Json.object().put("prefix", text.strip()), "json").utf8();
-        CompletableFuture<Outcome> result = new CompletableFuture<>();
+        CompletableFuture<CommandHandlerResult> result = new CompletableFuture<>();
         reactor.execute(() -> {
             try {
                 commands.run(
-                        CommandCall.parse(List.of(json), Bytes.EMPTY, CommandCall.Caller.NOBODY), result::complete);
+                        CommandInvocation.parse(List.of(json), Bytes.EMPTY, CommandInvocation.Caller.NOBODY),
+                        result::complete);
             } catch (CommandException e) {
-                result.complete(Outcome.refused(e.errno(), e.text()));
+                result.complete(CommandHandlerResult.refused(e.errno(), e.text()));
             }
         });
-        Outcome outcome;
+        CommandHandlerResult outcome;
         try {
             outcome = result.get(SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            outcome = Outcome.refused(Errno.EINTR, "the daemon is stopping");
+            outcome = CommandHandlerResult.refused(Errno.EINTR, "the daemon is stopping");
         } catch (ExecutionException | TimeoutException e) {
-            outcome = Outcome.refused(Errno.ETIMEDOUT, "the daemon does not answer");
+            outcome = CommandHandlerResult.refused(Errno.ETIMEDOUT, "the daemon does not answer");
         }
         if (outcome.result() >= 0) {
             return outcome.output();

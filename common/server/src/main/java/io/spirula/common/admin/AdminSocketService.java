@@ -32,7 +32,7 @@ public final class AdminSocketService implements AutoCloseable {
      * Registers the {@code log} commands and opens the admin socket. Must be called on the reactor. If the socket
      * cannot be created, logs a warning and continues without it.
      */
-    public static AdminSocketService open(Config config, CommandTable commands, Reactor reactor, DaemonLog log) {
+    public static AdminSocketService open(Config config, CommandTable commands, Reactor reactor, DaemonLogControl log) {
         addLogCommands(commands, log);
         observeLogLevels(config, log);
         String path = config.get(ADMIN_SOCKET);
@@ -47,7 +47,7 @@ public final class AdminSocketService implements AutoCloseable {
         }
     }
 
-    private static void addLogCommands(CommandTable table, DaemonLog log) {
+    private static void addLogCommands(CommandTable table, DaemonLogControl log) {
         // Lines are written immediately, so there is nothing to flush.
         table.add("log flush", "flush log entries to log file", "", "rw", c -> Json.answer(c, Json.object()));
         table.add("log dump", "dump recent log entries to log file", "", "rw", c -> Json.answer(c, Json.object()));
@@ -58,7 +58,7 @@ public final class AdminSocketService implements AutoCloseable {
     }
 
     /** Applies the log levels of options such as {@code debug_osd}, now and whenever they change. */
-    public static void observeLogLevels(Config config, DaemonLog log) {
+    public static void observeLogLevels(Config config, DaemonLogControl log) {
         for (Option option : OptionTable.all()) {
             if (option.type() == OptionType.LEVELS) {
                 Runnable apply = () -> log.level(

@@ -52,12 +52,13 @@ final class ArgumentValidator {
                 isText
                         ? a.choices().contains(text)
                                 ? null
-                                : "'" + CommandCall.shown(text) + "' belongs to none of "
+                                : "'" + CommandInvocation.shown(text) + "' belongs to none of "
                                         + String.join("|", a.choices())
                         : badType;
-            case "CephPgid" -> PGID.matcher(text).matches() ? null : "invalid pgid '" + CommandCall.shown(text) + "'";
+            case "CephPgid" ->
+                PGID.matcher(text).matches() ? null : "invalid pgid '" + CommandInvocation.shown(text) + "'";
             case "CephUUID" ->
-                UUID.matcher(text).matches() ? null : "invalid UUID value '" + CommandCall.shown(text) + "'.";
+                UUID.matcher(text).matches() ? null : "invalid UUID value '" + CommandInvocation.shown(text) + "'.";
             // A single id comes as a number, several as words.
             case "CephOsdName" -> OSD_NAME.matcher(text).matches() && isText == a.many() ? null : badType;
             case "CephBool" -> value instanceof Boolean || text.equals(switchOf(a.name())) ? null : badType;
@@ -89,7 +90,7 @@ final class ArgumentValidator {
                 Pattern.compile("[" + good.substring(1, good.length() - 1).replace("9-_", "9\\-_") + "]*");
         return allowed.matcher(text).matches()
                 ? null
-                : "invalid chars in '" + CommandCall.shown(text) + "': only " + good;
+                : "invalid chars in '" + CommandInvocation.shown(text) + "': only " + good;
     }
 
     private static @Nullable String outOfRange(ArgumentSpec a, String text) {

@@ -6,5 +6,5 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface AsyncCommandHandler {
     /** Runs a command, and passes its outcome to {@code done} exactly once, before or after this method returns. */
-    void handle(CommandCall call, Consumer<Outcome> done);
+    void handle(CommandInvocation call, Consumer<CommandHandlerResult> done);
 }

@@ -4,5 +4,5 @@ package io.spirula.common.command;
 @FunctionalInterface
 public interface CommandHandler {
     /** Runs a call and returns its outcome. May throw {@link CommandException}. */
-    Outcome handle(CommandCall call);
+    CommandHandlerResult handle(CommandInvocation call);
 }

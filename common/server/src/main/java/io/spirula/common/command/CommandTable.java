@@ -42,7 +42,7 @@ public final class CommandTable {
     public CommandTable addAsync(
             String signature, String help, String module, String permission, AsyncCommandHandler later) {
         CommandSpec spec = CommandSpec.parse(signature, help, module, permission, 0);
-        CommandHandler now = call -> Outcome.refused(Errno.EOPNOTSUPP, "this command replies later");
+        CommandHandler now = call -> CommandHandlerResult.refused(Errno.EOPNOTSUPP, "this command replies later");
         byPrefix.computeIfAbsent(spec.prefix(), p -> new ArrayList<>()).add(new Command(spec, now, later));
         return this;
     }
@@ -59,35 +59,38 @@ public final class CommandTable {
      * Validates a command's arguments, runs its handler synchronously and returns the result. For daemons whose
      * commands need no Paxos commit.
      */
-    public Outcome run(CommandCall call) {
+    public CommandHandlerResult run(CommandInvocation call) {
         if (call.prefix().equals(DESCRIPTIONS)) {
-            return Outcome.output(descriptions(all().stream().map(Command::spec).toList()));
+            return CommandHandlerResult.output(
+                    descriptions(all().stream().map(Command::spec).toList()));
         }
         Command command = find(call);
         if (command == null) {
-            return Outcome.refused(Errno.EINVAL, "unknown command prefix " + CommandCall.shown(call.prefix()));
+            return CommandHandlerResult.refused(
+                    Errno.EINVAL, "unknown command prefix " + CommandInvocation.shown(call.prefix()));
         }
         String mismatch = call.mismatch(command.spec());
         if (mismatch != null) {
-            return Outcome.refused(Errno.EINVAL, mismatch);
+            return CommandHandlerResult.refused(Errno.EINVAL, mismatch);
         }
         try {
-            return IgnoredArguments.withNotice(
+            return IgnoredCommandArguments.withNotice(
                     command.handler().handle(call),
-                    IgnoredArguments.in(command.spec(), call.limitedTo(command.spec())));
+                    IgnoredCommandArguments.in(command.spec(), call.limitedTo(command.spec())));
         } catch (CommandException r) {
-            return Outcome.refused(r.errno(), r.text());
+            return CommandHandlerResult.refused(r.errno(), r.text());
         }
     }
 
     /** Runs a command. {@code done} receives the outcome, immediately or later. */
-    public void run(CommandCall call, Consumer<Outcome> done) {
+    public void run(CommandInvocation call, Consumer<CommandHandlerResult> done) {
         Command command = find(call);
         if (command == null || command.asyncHandler() == null || call.mismatch(command.spec()) != null) {
             done.accept(run(call));
         } else {
-            List<String> ignored = IgnoredArguments.in(command.spec(), call.limitedTo(command.spec()));
-            command.asyncHandler().handle(call, outcome -> done.accept(IgnoredArguments.withNotice(outcome, ignored)));
+            List<String> ignored = IgnoredCommandArguments.in(command.spec(), call.limitedTo(command.spec()));
+            command.asyncHandler()
+                    .handle(call, outcome -> done.accept(IgnoredCommandArguments.withNotice(outcome, ignored)));
         }
     }
 
@@ -95,7 +98,7 @@ public final class CommandTable {
      * Returns the registered command that matches a call, or null. Among commands with the same prefix, prefers the one
      * that declares most of the given arguments, and then one whose signature matches.
      */
-    public @Nullable Command find(CommandCall call) {
+    public @Nullable Command find(CommandInvocation call) {
         List<Command> candidates = byPrefix.get(call.prefix());
         if (candidates == null) {
             return null;

@@ -82,8 +82,8 @@ public final class Json {
     }
 
     /** Returns a command's output in the format that the call requests. */
-    public static Outcome answer(CommandCall call, Object value) {
-        return Outcome.output(render(value, call.format()));
+    public static CommandHandlerResult answer(CommandInvocation call, Object value) {
+        return CommandHandlerResult.output(render(value, call.format()));
     }
 
     /** Prints a value that {@link #put} accepts: compact for the format {@code json}, otherwise pretty. */

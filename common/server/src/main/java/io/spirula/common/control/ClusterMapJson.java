@@ -1,9 +1,9 @@
 package io.spirula.common.control;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.maps.CrushDumpSink;
+import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.mon.LogEntry;
@@ -30,7 +30,7 @@ public final class ClusterMapJson {
 
     /** Returns a part of {@code ceph osd crush dump} as a JSON object. {@code part} selects what is dumped. */
     public static Object crushMap(CrushMap map, Consumer<CrushDump> part) {
-        return dumped(f -> part.accept(new CrushDump(map, new CrushDumpSink(f))));
+        return dumped(f -> part.accept(new CrushDump(map, new CrushDumpFormatterAdapter(f))));
     }
 
     /** Writes the JSON fields of a pool that Ceph 20 has added to {@code osd dump}, except for {@code read_balance}. */
@@ -43,7 +43,7 @@ public final class ClusterMapJson {
      *
      * @param balance adds the read balance of each pool; null to omit it
      */
-    public static void osdMap(OsdMap map, @Nullable ReadBalance balance, Formatter f) {
+    public static void osdMap(OsdMap map, @Nullable ReadBalanceScore balance, Formatter f) {
         map.dump(f, id -> {
             newerPoolMembers(Objects.requireNonNull(map.pool(id)), f);
             if (balance != null) {
@@ -59,7 +59,7 @@ public final class ClusterMapJson {
     }
 
     /** Returns the lower 32 bits of a command's argument {@code epoch}, or of {@code fallback} if it is missing. */
-    public static long epoch(CommandCall call, long fallback) {
+    public static long epoch(CommandInvocation call, long fallback) {
         return call.integer("epoch", fallback) & 0xffff_ffffL;
     }
 

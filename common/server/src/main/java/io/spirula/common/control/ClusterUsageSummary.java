@@ -30,7 +30,7 @@ public record ClusterUsageSummary(OsdMap map, PgMapDigest digest) {
         ObjectStats total = digest.total();
         StoreStatfs space = space();
         Json json = Json.object()
-                .put("pgs_by_state", CommandOutputs.pairs(digest.states(), "state_name", "count"))
+                .put("pgs_by_state", CommandOutputFormats.pairs(digest.states(), "state_name", "count"))
                 .put("num_pgs", digest.numPgs())
                 .put("num_pools", map.pools().size())
                 .put("num_objects", total.get(Counter.OBJECTS))

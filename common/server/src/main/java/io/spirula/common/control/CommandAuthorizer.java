@@ -1,8 +1,8 @@
 package io.spirula.common.control;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.types.Errno;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ public interface CommandAuthorizer {
 
     /** Returns the error for a command that is not permitted, or null. */
     @Nullable
-    Outcome refusal(CommandSpec spec, CommandCall call);
+    CommandHandlerResult refusal(CommandSpec spec, CommandInvocation call);
 
     /**
      * Returns whether the sender may run a manager module's command with the given arguments, such as a particular
@@ -26,8 +26,8 @@ public interface CommandAuthorizer {
     }
 
     /** Returns the error for a command that the addressed daemon does not have. */
-    default Outcome unknown(CommandCall call) {
-        return Outcome.refused(Errno.EINVAL, "command not known");
+    default CommandHandlerResult unknown(CommandInvocation call) {
+        return CommandHandlerResult.refused(Errno.EINVAL, "command not known");
     }
 
     /** Returns an authorizer that allows a command only if both this one and {@code other} allow it. */
@@ -35,8 +35,8 @@ public interface CommandAuthorizer {
         CommandAuthorizer first = this;
         return new CommandAuthorizer() {
             @Override
-            public @Nullable Outcome refusal(CommandSpec spec, CommandCall call) {
-                Outcome refusal = first.refusal(spec, call);
+            public @Nullable CommandHandlerResult refusal(CommandSpec spec, CommandInvocation call) {
+                CommandHandlerResult refusal = first.refusal(spec, call);
                 return refusal != null ? refusal : other.refusal(spec, call);
             }
 
@@ -46,7 +46,7 @@ public interface CommandAuthorizer {
             }
 
             @Override
-            public Outcome unknown(CommandCall call) {
+            public CommandHandlerResult unknown(CommandInvocation call) {
                 return first.unknown(call);
             }
         };

@@ -1,7 +1,7 @@
 package io.spirula.common.control;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandHandler;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
@@ -69,7 +69,7 @@ public final class CommandCatalog {
     }
 
     /** Registers a command that has no plain format. {@code value} returns what it prints as JSON. */
-    public void json(String prefix, Function<CommandCall, Object> value) {
+    public void json(String prefix, Function<CommandInvocation, Object> value) {
         on(prefix, call -> Json.answer(call, value.apply(call)));
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.common.control;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.types.Errno;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ public final class CommandPreconditions {
     }
 
     /** Refuses with EPERM unless the sender has given {@code --yes-i-really-mean-it}. */
-    public static void requireSure(CommandCall call, String warning) {
+    public static void requireSure(CommandInvocation call, String warning) {
         refuseIf(!call.flag("yes_i_really_mean_it"), Errno.EPERM, warning);
     }
 

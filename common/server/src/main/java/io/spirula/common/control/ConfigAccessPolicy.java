@@ -1,6 +1,6 @@
 package io.spirula.common.control;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
 import java.util.UUID;
@@ -51,7 +51,7 @@ public final class ConfigAccessPolicy {
      * Returns an option's value for a command's output, or {@code (hidden)} if the option is secret or unknown and the
      * sender may not manage keys.
      */
-    public static String shown(String name, CommandCall call, String value) {
+    public static String shown(String name, CommandInvocation call, String value) {
         boolean visible = call.sender().caps().managesKeys() || !isSecret(name) && OptionTable.find(name) != null;
         return visible || value.isEmpty() ? value : "(hidden)";
     }

@@ -1,8 +1,8 @@
 package io.spirula.common.control;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.OsdMap;
@@ -27,9 +27,9 @@ public record DfReport(OsdMap map, PgMapDigest digest) {
     /** The space usage of one pool. */
     private record PoolRow(String name, long id, PgPool pool, PoolSpaceUsage space, ObjectStats stats) {}
 
-    public Outcome answer(CommandCall call) {
+    public CommandHandlerResult answer(CommandInvocation call) {
         boolean detail = call.string("detail", "").equals("detail");
-        return CommandOutputs.of(call, () -> text(detail), () -> json(detail));
+        return CommandOutputFormats.of(call, () -> text(detail), () -> json(detail));
     }
 
     private Map<String, StoreStatfs> byClass() {

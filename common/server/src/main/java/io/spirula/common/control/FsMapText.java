@@ -45,16 +45,17 @@ public final class FsMapText {
                 + "\nsession_timeout\t" + fs.sessionTimeoutSeconds()
                 + "\nsession_autoclose\t" + fs.sessionAutocloseSeconds()
                 + "\nmax_file_size\t" + fs.maxFileSize()
-                + "\nrequired_client_features\t" + CommandOutputs.braced(FsFeatures.of(fs.requiredClientFeatures()))
+                + "\nrequired_client_features\t"
+                + CommandOutputFormats.braced(FsFeatures.of(fs.requiredClientFeatures()))
                 + "\nlast_failure\t0\nlast_failure_osd_epoch\t" + fs.lastFailureOsdEpoch()
                 + "\ncompat\t" + of(fs.compat())
                 + "\nmax_mds\t" + fs.maxMds()
-                + "\nin\t" + CommandOutputs.joined(fs.in())
-                + "\nup\t" + CommandOutputs.braced(fs.up())
-                + "\nfailed\t" + CommandOutputs.joined(fs.failed())
-                + "\ndamaged\t" + CommandOutputs.joined(fs.damaged())
-                + "\nstopped\t" + CommandOutputs.joined(fs.stopped())
-                + "\ndata_pools\t[" + CommandOutputs.joined(fs.dataPools()) + "]"
+                + "\nin\t" + CommandOutputFormats.joined(fs.in())
+                + "\nup\t" + CommandOutputFormats.braced(fs.up())
+                + "\nfailed\t" + CommandOutputFormats.joined(fs.failed())
+                + "\ndamaged\t" + CommandOutputFormats.joined(fs.damaged())
+                + "\nstopped\t" + CommandOutputFormats.joined(fs.stopped())
+                + "\ndata_pools\t[" + CommandOutputFormats.joined(fs.dataPools()) + "]"
                 + "\nmetadata_pool\t" + fs.metadataPool()
                 + "\ninline_data\t" + (fs.inlineData() ? "enabled" : "disabled")
                 + "\nbalancer\t" + fs.balancer()
@@ -68,7 +69,9 @@ public final class FsMapText {
     private static String line(MdsInfo d) {
         return "[mds." + d.name() + "{" + d.rank() + ":" + d.gid() + "} state " + d.state() + " seq " + d.stateSeq()
                 + (d.isLaggy() ? " laggy since " + TimestampFormat.iso(d.laggySince()) : "")
-                + (d.exportTargets().isEmpty() ? "" : " export targets " + CommandOutputs.joined(d.exportTargets()))
+                + (d.exportTargets().isEmpty()
+                        ? ""
+                        : " export targets " + CommandOutputFormats.joined(d.exportTargets()))
                 + (d.frozen() ? " frozen" : "")
                 + (d.joinFscid() == FsMap.NONE ? "" : " join_fscid=" + d.joinFscid())
                 + " addr " + d.addrs() + " compat {c=[" + mask(d.compat().compat()) + "],r=["
@@ -81,9 +84,9 @@ public final class FsMapText {
     }
 
     public static String of(CompatSet compat) {
-        return "compat=" + CommandOutputs.braced(compat.compat()) + ",rocompat="
-                + CommandOutputs.braced(compat.readOnlyCompat()) + ",incompat="
-                + CommandOutputs.braced(compat.incompat());
+        return "compat=" + CommandOutputFormats.braced(compat.compat()) + ",rocompat="
+                + CommandOutputFormats.braced(compat.readOnlyCompat()) + ",incompat="
+                + CommandOutputFormats.braced(compat.incompat());
     }
 
     static String state(MdsInfo daemon) {
@@ -134,7 +137,7 @@ public final class FsMapText {
                 others.merge(d.state(), 1, Integer::sum);
             }
         }
-        out.append(ranks.isEmpty() ? "" : " " + CommandOutputs.braced(ranks));
+        out.append(ranks.isEmpty() ? "" : " " + CommandOutputFormats.braced(ranks));
         others.forEach((state, count) -> out.append(counted(" ", count, " " + state)));
         lostRanks(map).forEach((kind, count) -> out.append(counted(", ", count, " " + kind)));
         return out.toString();

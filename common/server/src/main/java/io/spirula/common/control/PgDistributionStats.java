@@ -30,7 +30,7 @@ public final class PgDistributionStats {
      */
     public PgDistributionStats(OsdMap map, OsdMap next, Collection<Long> pools) {
         this.map = map;
-        in = OsdIds.existing(map, osd -> map.isIn(osd) && map.isUp(osd));
+        in = OsdIdParser.existing(map, osd -> map.isIn(osd) && map.isUp(osd));
         for (long pool : pools) {
             List<UpActing> before = map.poolToUpActing(pool);
             List<UpActing> after = map == next ? before : next.poolToUpActing(pool);

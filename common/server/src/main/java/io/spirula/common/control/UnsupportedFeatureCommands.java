@@ -1,9 +1,9 @@
 package io.spirula.common.control;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandHandler;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.types.Errno;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,46 +28,50 @@ public final class UnsupportedFeatureCommands {
     public static CommandHandler handler(String kind, String detail) {
         return switch (kind) {
             // Manager modules answer in indented JSON regardless of the requested format.
-            case "value" -> call -> CommandOutputs.indented(Json.raw(detail));
+            case "value" -> call -> CommandOutputFormats.indented(Json.raw(detail));
             case "tasks" ->
                 call -> call.has("task_id")
-                        ? Outcome.refused(Errno.ENOENT, "No such task " + CommandCall.shown(call.text("task_id")))
-                        : Outcome.output("[]\n");
-            case "nothing" -> call -> Outcome.text("");
-            case "absent" -> call -> Outcome.text(filled(detail, call));
-            case "missing" -> call -> Outcome.refused(Errno.ENOENT, filled(detail, call));
-            case "invalid" -> call -> Outcome.refused(Errno.EINVAL, filled(detail, call));
-            case "refused" -> call -> Outcome.refused(Errno.EPERM, filled(detail, call));
-            case "unsupported" -> call -> Outcome.refused(Errno.EOPNOTSUPP, detail);
+                        ? CommandHandlerResult.refused(
+                                Errno.ENOENT, "No such task " + CommandInvocation.shown(call.text("task_id")))
+                        : CommandHandlerResult.output("[]\n");
+            case "nothing" -> call -> CommandHandlerResult.text("");
+            case "absent" -> call -> CommandHandlerResult.text(filled(detail, call));
+            case "missing" -> call -> CommandHandlerResult.refused(Errno.ENOENT, filled(detail, call));
+            case "invalid" -> call -> CommandHandlerResult.refused(Errno.EINVAL, filled(detail, call));
+            case "refused" -> call -> CommandHandlerResult.refused(Errno.EPERM, filled(detail, call));
+            case "unsupported" -> call -> CommandHandlerResult.refused(Errno.EOPNOTSUPP, detail);
             case "module" -> call -> notEnabled(detail, call);
             case "orchestrator" ->
-                call -> Outcome.refused(Errno.ENOENT, "No orchestrator configured (try `ceph orch set backend`)");
+                call -> CommandHandlerResult.refused(
+                        Errno.ENOENT, "No orchestrator configured (try `ceph orch set backend`)");
             case "backend" -> UnsupportedFeatureCommands::setBackend;
             case "obsolete" ->
-                call -> Outcome.refused(Errno.EOPNOTSUPP, "command is obsolete; please check usage and/or man page");
+                call -> CommandHandlerResult.refused(
+                        Errno.EOPNOTSUPP, "command is obsolete; please check usage and/or man page");
             // The command is described as a monitor's, but only runs through `ceph tell`.
-            case "tell" -> call -> Outcome.refused(Errno.EINVAL, "unrecognized command");
+            case "tell" -> call -> CommandHandlerResult.refused(Errno.EINVAL, "unrecognized command");
             default -> throw new IllegalStateException("unknown answer " + kind);
         };
     }
 
-    private static String filled(String text, CommandCall call) {
+    private static String filled(String text, CommandInvocation call) {
         return ARGUMENT.matcher(text)
-                .replaceAll(m -> Matcher.quoteReplacement(CommandCall.shown(call.text(m.group(1)))));
+                .replaceAll(m -> Matcher.quoteReplacement(CommandInvocation.shown(call.text(m.group(1)))));
     }
 
     /** Returns the answer of a manager for a command whose module is not enabled. */
-    public static Outcome notEnabled(String module, CommandCall call) {
-        return Outcome.refused(
+    public static CommandHandlerResult notEnabled(String module, CommandInvocation call) {
+        return CommandHandlerResult.refused(
                 Errno.EOPNOTSUPP,
                 "Module '" + module + "' is not enabled/loaded (required by command '" + call.prefix()
                         + "'): use `ceph mgr module enable " + module + "` to enable it");
     }
 
-    private static Outcome setBackend(CommandCall call) {
+    private static CommandHandlerResult setBackend(CommandInvocation call) {
         String module = call.string("module_name");
         return module.isEmpty()
-                ? Outcome.text("")
-                : Outcome.refused(Errno.EINVAL, "Module '" + CommandCall.shown(module) + "' not found");
+                ? CommandHandlerResult.text("")
+                : CommandHandlerResult.refused(
+                        Errno.EINVAL, "Module '" + CommandInvocation.shown(module) + "' not found");
     }
 }

@@ -7,7 +7,7 @@ import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
-import io.spirula.common.admin.http.MetricsScrape;
+import io.spirula.common.admin.http.PrometheusScrapeHandler;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.env.Reactor;
@@ -33,7 +33,7 @@ public final class MetricsEndpoint implements AutoCloseable {
 
     private final String host;
     private final @Nullable HttpServer server;
-    private volatile MetricsScrape.@Nullable Source source;
+    private volatile PrometheusScrapeHandler.@Nullable MetricsCollector source;
 
     /**
      * Starts the metrics endpoint on {@code exporter_addr} and {@code exporter_http_port}.
@@ -93,22 +93,23 @@ public final class MetricsEndpoint implements AutoCloseable {
     }
 
     /** Returns a source that reads a daemon's performance counters in one short task of its reactor. */
-    public static MetricsScrape.Source counters(Reactor reactor, PerfRegistry counters, Labels labels) {
+    public static PrometheusScrapeHandler.MetricsCollector counters(
+            Reactor reactor, PerfRegistry counters, Labels labels) {
         return () -> new PrometheusTextWriter()
                 .counters(
                         BlockingReactorCall.get(
-                                reactor, () -> counters.read(PerfCounters.SHOWN), MetricsScrape.TIMEOUT),
+                                reactor, () -> counters.read(PerfCounters.SHOWN), PrometheusScrapeHandler.TIMEOUT),
                         labels);
     }
 
     /** Sets the source of the metrics. Until then, scrapes get status 503. */
-    public void setSource(MetricsScrape.Source metrics) {
+    public void setSource(PrometheusScrapeHandler.MetricsCollector metrics) {
         source = metrics;
     }
 
     private HttpServerResponse answer(HttpServerRequest request) {
         return request.path().equals("/metrics")
-                ? MetricsScrape.answer(request, source)
+                ? PrometheusScrapeHandler.answer(request, source)
                 : HttpServerResponse.of(404, "text/plain", "there is only /metrics here\n");
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.common.daemon;
 
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
@@ -41,12 +41,13 @@ public final class StartupConfigFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(StartupConfigFetcher.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final DaemonProgram program;
+    private final DaemonMainRunner program;
     private final NettyReactor reactor;
     private final Keyring keyring;
     private final List<MonInfo> monitors;
 
-    public StartupConfigFetcher(DaemonProgram program, NettyReactor reactor, Keyring keyring, List<MonInfo> monitors) {
+    public StartupConfigFetcher(
+            DaemonMainRunner program, NettyReactor reactor, Keyring keyring, List<MonInfo> monitors) {
         this.program = program;
         this.reactor = reactor;
         this.keyring = keyring;
@@ -59,7 +60,7 @@ public final class StartupConfigFetcher {
      */
     public @Nullable Config addTo(Config local, EntityId self) throws InterruptedException {
         LOG.info("{} asks the monitors for its options", local.name());
-        FetchSession session = DaemonProgram.on(reactor, () -> new FetchSession(local, self));
+        FetchSession session = DaemonMainRunner.on(reactor, () -> new FetchSession(local, self));
         reactor.execute(session::start);
         boolean arrived = program.await(session.options);
         reactor.execute(session::close);
@@ -86,8 +87,8 @@ public final class StartupConfigFetcher {
         FetchSession(Config local, EntityId self) {
             RandomGenerator random = new SecureRandom();
             AuthSettings settings = AuthSettings.configured(self.type(), local);
-            var auth =
-                    new ClientAuth(settings, local.name(), keyring, List.of(EntityType.MON), random, reactor.clock());
+            var auth = new CephxClientAuthenticator(
+                    settings, local.name(), keyring, List.of(EntityType.MON), random, reactor.clock());
             messenger = NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS)
                     .make(self, MessengerOptions.client(), auth, null);
             client = new MonClient(MonClientSettings.of(local), monitors, reactor, random, messenger, auth, this);

@@ -28,14 +28,14 @@ public final class JsonFormatter implements Formatter {
                     .build())
             .recyclerPool(JsonRecyclerPools.nonRecyclingPool()) // Nobody closes a formatter's generator.
             .build();
-    private static final CharacterEscapes CEPH_ESCAPES = new Escapes("\r\b\f\177");
-    private static final CharacterEscapes SHORT_ESCAPES = new Escapes("\177");
+    private static final CharacterEscapes CEPH_ESCAPES = new JsonCharacterEscapes("\r\b\f\177");
+    private static final CharacterEscapes SHORT_ESCAPES = new JsonCharacterEscapes("\177");
 
     /** Jackson's escapes, except that the given characters are written as four hexadecimal digits. */
-    private static final class Escapes extends CharacterEscapes {
+    private static final class JsonCharacterEscapes extends CharacterEscapes {
         private final int[] codes = standardAsciiEscapesForJSON();
 
-        Escapes(String hexadecimal) {
+        JsonCharacterEscapes(String hexadecimal) {
             for (int i = 0; i < hexadecimal.length(); i++) {
                 codes[hexadecimal.charAt(i)] = ESCAPE_STANDARD;
             }

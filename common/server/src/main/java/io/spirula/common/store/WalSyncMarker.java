@@ -30,7 +30,7 @@ public final class WalSyncMarker implements AutoCloseable {
      * Memory-maps the first bytes of the file in which a {@link WalSyncMarker} stores its sequence number. The
      * implementation must unmap them after the marker is closed.
      */
-    public interface Mapper {
+    public interface FileMemoryMapper {
         ByteBuffer map(FileChannel file, int length) throws IOException;
     }
 
@@ -86,7 +86,7 @@ public final class WalSyncMarker implements AutoCloseable {
     }
 
     /** Memory-maps the marker file, so that {@link #note} needs no system call. */
-    public void map(Mapper mapper) throws IOException {
+    public void map(FileMemoryMapper mapper) throws IOException {
         store(noted); // The file gets its space here, where a full disk is an ordinary error.
         mapped = mapper.map(file, LENGTH);
     }

@@ -52,7 +52,7 @@ class AdminSocketTest {
         counters.add(group);
         new AdminCommands(config, counters).register(commands);
         config.set("admin_socket", path.toString());
-        service = AdminSocketService.open(config, commands, reactor, new DaemonLog() {
+        service = AdminSocketService.open(config, commands, reactor, new DaemonLogControl() {
             @Override
             public void reopen() {
                 logged.add("reopened");
@@ -196,7 +196,7 @@ class AdminSocketTest {
 
     @Test
     void aSecondDaemonLeavesTheSocketToTheFirstOne() throws IOException {
-        AdminSocketService.open(config, new CommandTable(), reactor, DaemonLog.NONE)
+        AdminSocketService.open(config, new CommandTable(), reactor, DaemonLogControl.NONE)
                 .close();
         assertThat(ask("version")).contains("16.2.15");
     }
@@ -207,7 +207,7 @@ class AdminSocketTest {
         try (ServerSocketChannel crashed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             crashed.bind(UnixDomainSocketAddress.of(path));
         }
-        service = AdminSocketService.open(config, new CommandTable(), reactor, DaemonLog.NONE);
+        service = AdminSocketService.open(config, new CommandTable(), reactor, DaemonLogControl.NONE);
         assertThat(ask("{\"prefix\":\"get_command_descriptions\"}")).contains("reopen");
     }
 }

@@ -20,7 +20,7 @@ import io.spirula.common.message.cephfs.DirStat;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.InodeStat;
@@ -57,7 +57,7 @@ final class SampleFileSystemMessages {
                 new InodeStat.CapGrant(0x155, 0, 9, 1, 2, 1, true),
                 LAYOUT,
                 FileTimes.at(TIME),
-                FileSize.EMPTY,
+                FileSizeAndTruncation.EMPTY,
                 4,
                 OWNER,
                 1,
@@ -73,7 +73,17 @@ final class SampleFileSystemMessages {
                 TIME,
                 Map.of());
         var attributes = new ClientCaps.CapInodeAttributes(
-                OWNER, 1, 2, Bytes.zeros(4), FileSize.EMPTY, FileTimes.at(TIME), LAYOUT, InlineData.NONE, 3, 4, 5);
+                OWNER,
+                1,
+                2,
+                Bytes.zeros(4),
+                FileSizeAndTruncation.EMPTY,
+                FileTimes.at(TIME),
+                LAYOUT,
+                InlineData.NONE,
+                3,
+                4,
+                5);
         return List.of(
                 ClientSession.requestOpen(Map.of("root", "/")),
                 ClientSession.of(ClientSession.RENEWCAPS, 3),
@@ -88,7 +98,7 @@ final class SampleFileSystemMessages {
                                 .capAuths()),
                 request(MdsOp.SETATTR, new RequestArgs.Setattr(1, OWNER, TIME, Instant.EPOCH, TIME, 2, 3)),
                 request(MdsOp.CREATE, new RequestArgs.Open(2, 0x1a4, FileLayout.NONE, 0)),
-                request(MdsOp.SETFILELOCK, new RequestArgs.Lock(1, LOCK, true)),
+                request(MdsOp.SETFILELOCK, new RequestArgs.FileLockArgs(1, LOCK, true)),
                 request(MdsOp.READDIR, new RequestArgs.Readdir(0, 1, 2, 1, 4)),
                 new ClientReply(
                         1,

@@ -169,7 +169,7 @@ final class SampleMessages {
                 List.of(
                         new ObjectOp(OsdOpCode.WRITE, new ObjectOpArgs.Extent(1, 4, 3, 4), BLOB),
                         new ObjectOp(OsdOpCode.CMPXATTR, new ObjectOpArgs.Xattr(2, 2, 1, 1), BLOB),
-                        new ObjectOp(OsdOpCode.CALL, new ObjectOpArgs.Call(1, 2, 0, 1), BLOB),
+                        new ObjectOp(OsdOpCode.CALL, new ObjectOpArgs.ClassMethodCallArgs(1, 2, 0, 1), BLOB),
                         new ObjectOp(OsdOpCode.PGNLS, new ObjectOpArgs.PgList(100, 9), Bytes.EMPTY),
                         new ObjectOp(OsdOpCode.ROLLBACK, new ObjectOpArgs.Snap(5), Bytes.EMPTY),
                         new ObjectOp(OsdOpCode.WATCH, new ObjectOpArgs.Watch(1, 0, 3, 4, 30), Bytes.EMPTY),
@@ -180,7 +180,7 @@ final class SampleMessages {
                         new ObjectOp(OsdOpCode.WRITESAME, new ObjectOpArgs.WriteSame(0, 8, 4), BLOB),
                         new ObjectOp(OsdOpCode.CHECKSUM, new ObjectOpArgs.Checksum(0, 8, 4, 2), BLOB),
                         new ObjectOp(OsdOpCode.STAT).withFlags(ObjectOp.FLAG_FAILOK),
-                        new ObjectOp(0x7777, 0, ObjectOpArgs.Raw.NONE, BLOB)),
+                        new ObjectOp(0x7777, 0, ObjectOpArgs.UndecodedArgs.NONE, BLOB)),
                 new SnapContext(9, List.of(9L, 4L)),
                 2,
                 0x3f01cfbffffdffffL);

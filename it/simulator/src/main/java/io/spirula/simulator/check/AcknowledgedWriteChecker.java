@@ -13,7 +13,7 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.pg.PlacementGroup;
 import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.pglog.PgLog;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
 import io.spirula.simulator.SimCluster;
@@ -131,12 +131,12 @@ final class AcknowledgedWriteChecker {
      * Returns whether the PG log on an OSD's disk contains a version, or has already trimmed it. Trimmed versions count
      * because the reply to a resent request may be sent long after the write.
      */
-    private static boolean isInLog(MemoryStore.Disk disk, ShardPgId pg, EVersion version) {
+    private static boolean isInLog(MemoryStore.CommittedContents disk, ShardPgId pg, EVersion version) {
         CollectionId collection = CollectionId.of(pg);
-        Bytes tail = disk.omapValue(collection, PgMeta.objectOf(pg), PgLog.TAIL_KEY);
-        return disk.omapValue(collection, PgMeta.objectOf(pg), PgLog.key(version)) != null
+        Bytes tail = disk.omapValue(collection, PgMetaObject.objectOf(pg), PgLog.TAIL_KEY);
+        return disk.omapValue(collection, PgMetaObject.objectOf(pg), PgLog.key(version)) != null
                 || tail != null && version.compareTo(EVersion.CODEC.fromBytes(tail)) <= 0
-                || isInList(disk.omapValue(collection, PgMeta.objectOf(pg), PgLog.ENTRY_LIST_KEY), version);
+                || isInList(disk.omapValue(collection, PgMetaObject.objectOf(pg), PgLog.ENTRY_LIST_KEY), version);
     }
 
     private static boolean isInList(@Nullable Bytes entries, EVersion version) {

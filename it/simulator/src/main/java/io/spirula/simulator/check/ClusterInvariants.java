@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterInvariants {
     /** The state of a placement group on an OSD at the last check. */
-    private record PgProgress(int interval, boolean serving, boolean following, EVersion lastUpdate) {
-        static PgProgress of(PlacementGroup pg) {
-            return new PgProgress(
+    private record LastCheckedPgState(int interval, boolean serving, boolean following, EVersion lastUpdate) {
+        static LastCheckedPgState of(PlacementGroup pg) {
+            return new LastCheckedPgState(
                     pg.interval(),
                     pg.isActive() && pg.isPrimary(),
                     pg.state() instanceof PeeringState.ReplicaActive,
@@ -43,7 +43,7 @@ public final class ClusterInvariants {
         private final SimOsd osd;
         private long incarnation = -1;
         private int epoch;
-        private final Map<ShardPgId, PgProgress> pgs = new TreeMap<>();
+        private final Map<ShardPgId, LastCheckedPgState> pgs = new TreeMap<>();
 
         ObservedOsd(SimOsd osd) {
             this.osd = osd;
@@ -151,8 +151,8 @@ public final class ClusterInvariants {
         }
         life.epoch = epoch;
         for (PlacementGroup pg : osd.pgs()) {
-            PgProgress now = PgProgress.of(pg);
-            PgProgress before = life.pgs.get(pg.id());
+            LastCheckedPgState now = LastCheckedPgState.of(pg);
+            LastCheckedPgState before = life.pgs.get(pg.id());
             if (now.equals(before)) {
                 continue;
             }
@@ -175,7 +175,7 @@ public final class ClusterInvariants {
         return host.hasLostTime(LEASE) && primaries.isOld(pg);
     }
 
-    private void serves(PlacementGroup pg, SimOsd osd, @Nullable PgProgress before) {
+    private void serves(PlacementGroup pg, SimOsd osd, @Nullable LastCheckedPgState before) {
         primaries.serves(pg, osd.id());
         if (hasStaleLease(pg, osd.host())) {
             return;

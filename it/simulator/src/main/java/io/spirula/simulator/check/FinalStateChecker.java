@@ -9,7 +9,7 @@ import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.peering.PeeringMap;
+import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.simulator.SimCluster;
@@ -41,7 +41,7 @@ public final class FinalStateChecker {
 
     private static boolean belongs(OsdMap map, ShardPgId id, int osd) {
         PgPool pool = map.pool(id.pg().pool());
-        PeeringMap members = PeeringMap.of(map, id.pg());
+        PgOsdMapView members = PgOsdMapView.of(map, id.pg());
         return pool != null
                 && Integer.compareUnsigned(id.pg().seed(), pool.pgNum()) < 0
                 && members.shards(members.acting()).contains(new PgShard(osd, id.shard()));

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client operation with a sequential model of its effect and its result. The linearizability checker
- * {@link ObjectHistory} compares the real replies with this model.
+ * {@link LinearizabilityChecker} compares the real replies with this model.
  */
 public interface ModeledOperation {
     /**

@@ -6,7 +6,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.Rule;
-import io.spirula.osd.peering.PeeringMap;
+import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.simulator.SimulationFailure;
 import java.util.HashSet;
 import java.util.List;
@@ -51,7 +51,7 @@ final class PlacementChecker {
     private static String wrong(CrushMap crush, List<Integer> up, boolean byHost) {
         Set<Integer> hosts = new HashSet<>();
         for (int osd : up) {
-            if (osd == PeeringMap.NONE) {
+            if (osd == PgOsdMapView.NONE) {
                 continue; // a shard for which there is no OSD
             }
             Bucket host = crush.parent(osd);

@@ -6,8 +6,8 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.layout.StripeLayout;
-import io.spirula.osd.peering.PeeringMap;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.peering.PgOsdMapView;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
 import io.spirula.simulator.SimCluster;
@@ -31,7 +31,7 @@ public final class ReplicaComparison {
      */
     public static void compare(SimCluster cluster) {
         for (Map.Entry<PgId, PgStats> pg : cluster.pgMap().pgs().entrySet()) {
-            PeeringMap members = PeeringMap.of(cluster.osdMap(), pg.getKey());
+            PgOsdMapView members = PgOsdMapView.of(cluster.osdMap(), pg.getKey());
             if (members.redundancy() instanceof StripeLayout layout) {
                 new ShardComparison(cluster, pg.getKey(), layout, members.acting()).compare();
                 continue;
@@ -62,7 +62,7 @@ public final class ReplicaComparison {
         CollectionId collection = CollectionId.of(id);
         SortedMap<ObjectId, String> contents = new TreeMap<>();
         for (ObjectId object : store.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE)) {
-            if (!object.equals(PgMeta.objectOf(id))) {
+            if (!object.equals(PgMetaObject.objectOf(id))) {
                 contents.put(object, describe(store, collection, object));
             }
         }

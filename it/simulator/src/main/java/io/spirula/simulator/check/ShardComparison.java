@@ -6,7 +6,7 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.backend.ShardPosition;
+import io.spirula.osd.backend.ShardPositionAttribute;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
@@ -54,7 +54,7 @@ record ShardComparison(SimCluster cluster, PgId pg, StripeLayout layout, List<In
     }
 
     private void compare(ObjectId object) {
-        SortedMap<Bytes, Bytes> attributes = ShardPosition.without(store(0).attributes(collection(0), object));
+        SortedMap<Bytes, Bytes> attributes = ShardPositionAttribute.without(store(0).attributes(collection(0), object));
         long size = ObjectInfo.CODEC
                 .fromBytes(Objects.requireNonNull(attributes.get(ObjectInfo.ATTRIBUTE)))
                 .size();
@@ -62,7 +62,8 @@ record ShardComparison(SimCluster cluster, PgId pg, StripeLayout layout, List<In
         int length = 0;
         for (int shard = 0; shard < chunks.length; shard++) {
             SortedMap<Bytes, Bytes> theirs = store(shard).attributes(collection(shard), object);
-            if (!ShardPosition.without(theirs).equals(attributes) || !ShardPosition.isRight(theirs, shard)) {
+            if (!ShardPositionAttribute.without(theirs).equals(attributes)
+                    || !ShardPositionAttribute.isRight(theirs, shard)) {
                 throw new SimulationFailure("pg " + pg + " differs in the attributes of " + object + " on osd."
                         + acting.get(0) + " and osd." + acting.get(shard));
             }

@@ -14,13 +14,13 @@ import java.util.Map;
  * {@link AcknowledgedWriteChecker} checks that the newer primary has such a write.
  */
 final class SinglePrimaryChecker {
-    private record Interval(PgId pg, int since) {}
+    private record PgIntervalKey(PgId pg, int since) {}
 
-    private final Map<Interval, Integer> serving = new HashMap<>();
+    private final Map<PgIntervalKey, Integer> serving = new HashMap<>();
     private final Map<PgId, Integer> newestWrite = new HashMap<>();
 
     void serves(PlacementGroup pg, int osd) {
-        Integer other = serving.putIfAbsent(new Interval(pg.id().pg(), pg.interval()), osd);
+        Integer other = serving.putIfAbsent(new PgIntervalKey(pg.id().pg(), pg.interval()), osd);
         if (other != null && other != osd) {
             throw new SimulationFailure(
                     "osd." + other + " and osd." + osd + " both serve " + pg + " in the interval of " + pg.interval());

@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * One sub-operation of a {@link ModelOp.Compound} request: a write, an object class call or a comparison. Provides both
- * the real operation and a model of its effect. As in Ceph, a sub-operation sees whether earlier ones in the request
- * have created or resized the object. But it reads the data, xattrs and omap as they were before the request.
+ * One sub-operation of a {@link ModeledRadosOp.Compound} request: a write, an object class call or a comparison.
+ * Provides both the real operation and a model of its effect. As in Ceph, a sub-operation sees whether earlier ones in
+ * the request have created or resized the object. But it reads the data, xattrs and omap as they were before the
+ * request.
  */
 public sealed interface SubOp {
     /** The omap key of the number that the class {@code numops} changes. */
@@ -34,7 +35,7 @@ public sealed interface SubOp {
     record IncrementVersionIfBelow(int limit) implements SubOp {}
 
     /** Calls {@code version.check_conds}, which only reads. An object without a version has 0. */
-    record IfVersionBelow(int limit) implements SubOp {}
+    record VersionBelowGuard(int limit) implements SubOp {}
 
     /**
      * Calls the object class method {@code hello.turn_it_to_11}, which converts the object's data to upper case. Also
@@ -43,22 +44,22 @@ public sealed interface SubOp {
      * <p>The object must exist before the request. Otherwise the result would depend on whether the OSD still keeps a
      * whiteout for the object's clones.
      */
-    record Capitalize() implements SubOp {
+    record UpperCaseObjectData() implements SubOp {
         private static final int MOST_READ_BYTES = 1100;
     }
 
     /** Calls {@code sim.quote}, which appends a name, and then reads that attribute and appends its value. */
-    record AppendXattr(Bytes name) implements SubOp {}
+    record AppendXattrValueToData(Bytes name) implements SubOp {}
 
-    record IfExists() implements SubOp {}
+    record AssertExistsGuard() implements SubOp {}
 
     /**
      * A cmpxattr guard: requires an xattr to be less than {@code text}, or not less. A missing xattr counts as empty.
      */
-    record IfAttribute(Bytes name, boolean less, Bytes text) implements SubOp {}
+    record CmpXattrGuard(Bytes name, boolean less, Bytes text) implements SubOp {}
 
     /** An omap_cmp guard: requires the omap key {@link #COUNTER} to have a value. A missing key counts as empty. */
-    record IfCounter(Bytes value) implements SubOp {}
+    record OmapCounterGuard(Bytes value) implements SubOp {}
 
     /**
      * Returns the modeled effect of this sub-operation on an object.
@@ -68,32 +69,33 @@ public sealed interface SubOp {
      */
     default Effect on(ObjectState stored, ObjectState now) {
         return switch (this) {
-            case Append a -> new ModelOp.Append(a.data).on(now);
+            case Append a -> new ModeledRadosOp.Append(a.data).on(now);
             case NumopsAdd a ->
-                new ModelOp.SetOmap(COUNTER, decimal(number(stored.omap(), COUNTER, 0) + a.amount)).on(now);
+                new ModeledRadosOp.SetOmap(COUNTER, decimal(number(stored.omap(), COUNTER, 0) + a.amount)).on(now);
             case IncrementVersionIfBelow i -> {
                 long version = number(stored.attributes(), VERSION, 1);
                 yield guarded(version < i.limit, now.withAttributes(all -> all.put(VERSION, decimal(version + 1))));
             }
-            case IfVersionBelow i -> guarded(number(stored.attributes(), VERSION, 0) < i.limit, now);
-            case Capitalize c -> {
-                int asked = Math.min(Capitalize.MOST_READ_BYTES, now.data().size());
+            case VersionBelowGuard i -> guarded(number(stored.attributes(), VERSION, 0) < i.limit, now);
+            case UpperCaseObjectData c -> {
+                int asked =
+                        Math.min(UpperCaseObjectData.MOST_READ_BYTES, now.data().size());
                 Bytes read =
                         stored.data().slice(0, Math.min(asked, stored.data().size()));
-                yield new ModelOp.WriteFull(Bytes.of(read.utf8().toUpperCase(Locale.ROOT))).on(now);
+                yield new ModeledRadosOp.WriteFull(Bytes.of(read.utf8().toUpperCase(Locale.ROOT))).on(now);
             }
-            case AppendXattr q -> {
+            case AppendXattrValueToData q -> {
                 Bytes value = stored.attributes().getOrDefault(q.name, Bytes.EMPTY);
-                yield new ModelOp.Append(Bytes.concat(List.of(q.name, value))).on(now);
+                yield new ModeledRadosOp.Append(Bytes.concat(List.of(q.name, value))).on(now);
             }
-            case IfExists i -> new Effect(now, now.exists() ? Result.DONE : ModelOp.NOT_THERE);
-            case IfAttribute i -> {
+            case AssertExistsGuard i -> new Effect(now, now.exists() ? Result.DONE : ModeledRadosOp.NOT_THERE);
+            case CmpXattrGuard i -> {
                 boolean isLess =
                         stored.attributes().getOrDefault(i.name, Bytes.EMPTY).compareTo(i.text) < 0;
                 yield guarded(isLess == i.less, now);
             }
-            case IfCounter i when !now.exists() -> new Effect(now, ModelOp.NOT_THERE);
-            case IfCounter i ->
+            case OmapCounterGuard i when !now.exists() -> new Effect(now, ModeledRadosOp.NOT_THERE);
+            case OmapCounterGuard i ->
                 guarded(stored.omap().getOrDefault(COUNTER, Bytes.EMPTY).equals(i.value), now);
         };
     }
@@ -106,16 +108,16 @@ public sealed interface SubOp {
                 request.exec("numops", "add", input.toBytes());
             }
             case IncrementVersionIfBelow i -> request.exec("version", "inc_conds", below(i.limit));
-            case IfVersionBelow i -> request.exec("version", "check_conds", below(i.limit));
-            case Capitalize c -> {
+            case VersionBelowGuard i -> request.exec("version", "check_conds", below(i.limit));
+            case UpperCaseObjectData c -> {
                 request.exec("hello", "turn_it_to_11", Bytes.EMPTY);
                 request.removeXattr("amplified_by");
             }
-            case AppendXattr q -> request.exec("sim", "quote", q.name);
-            case IfExists i -> request.assertExists();
-            case IfAttribute i ->
+            case AppendXattrValueToData q -> request.exec("sim", "quote", q.name);
+            case AssertExistsGuard i -> request.assertExists();
+            case CmpXattrGuard i ->
                 request.compareXattr(i.name.utf8(), i.less ? Comparison.GREATER : Comparison.LESS_OR_EQUAL, i.text);
-            case IfCounter i -> request.compareOmap(Map.of(COUNTER, i.value));
+            case OmapCounterGuard i -> request.compareOmap(Map.of(COUNTER, i.value));
         }
     }
 

@@ -16,7 +16,7 @@ import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.InodeStat;
@@ -71,7 +71,7 @@ final class ClientCache {
         long maxSize;
         long wantedMaxSize;
         ModeAndOwner owner = new ModeAndOwner(0, 0, 0);
-        FileSize size = FileSize.EMPTY;
+        FileSizeAndTruncation size = FileSizeAndTruncation.EMPTY;
         InlineData inline = InlineData.OMITTED;
         Bytes name = Bytes.EMPTY;
 
@@ -228,7 +228,7 @@ final class ClientCache {
                 .toList();
     }
 
-    private void take(CachedInode node, int seq, int caps, ModeAndOwner owner, FileSize size) {
+    private void take(CachedInode node, int seq, int caps, ModeAndOwner owner, FileSizeAndTruncation size) {
         boolean flushing = flushes.values().stream()
                 .anyMatch(f ->
                         f.message.cap().ino() == node.ino && f.message.cap().dirty() != FILE_WRITE);
@@ -356,7 +356,7 @@ final class ClientCache {
     /** Sends the MDS a cap update with the held and wanted capabilities of an inode, and flushes its dirty metadata. */
     void update(CachedInode node) {
         FileTimes times = FileTimes.at(Instant.EPOCH);
-        FileSize size = isKernel ? new FileSize(node.size.bytes(), 0, 0) : node.size;
+        FileSizeAndTruncation size = isKernel ? new FileSizeAndTruncation(node.size.bytes(), 0, 0) : node.size;
         var attributes = new ClientCaps.CapInodeAttributes(
                 node.owner, 1, 0, Bytes.EMPTY, size, times, FileLayout.NONE, node.inline, 0, -1, -1);
         long oldest = flushes.isEmpty() ? lastFlush + 1 : flushes.firstKey();

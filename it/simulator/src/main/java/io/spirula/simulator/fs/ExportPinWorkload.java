@@ -30,7 +30,7 @@ final class ExportPinWorkload {
     final List<Long> directories = new ArrayList<>(List.of(FilePath.ROOT_INO));
 
     /** The size of the file that all simulated users extend. The file has hard links in two subtrees. */
-    final MonotonicRegister size;
+    final MonotonicValueChecker size;
 
     private final Simulation simulation;
     private final SimFileSystem fs;
@@ -48,7 +48,7 @@ final class ExportPinWorkload {
         }
         call(client, MdsOp.MKNOD, new RequestArgs.MknodMkdir(0, 0), "a/size", "");
         call(client, MdsOp.LINK, RequestArgs.NONE, "b/size", "a/size");
-        size = new MonotonicRegister("size", List.copyOf(directories.subList(1, 3)));
+        size = new MonotonicValueChecker("size", List.copyOf(directories.subList(1, 3)));
         set(client, "a", "ceph.dir.pin", 1);
         set(client, "b", "ceph.dir.pin", 2);
         set(client, "spread", "ceph.dir.pin.distributed", 1);

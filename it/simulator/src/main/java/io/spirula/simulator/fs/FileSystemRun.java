@@ -42,9 +42,9 @@ public final class FileSystemRun {
     private final SimCluster cluster;
     private final List<SimMds> servers = new ArrayList<>();
     private final List<FileWorkload> users = new ArrayList<>();
-    private final List<MonotonicRegister> owners = new ArrayList<>();
+    private final List<MonotonicValueChecker> owners = new ArrayList<>();
     private @Nullable ExportPinWorkload tree;
-    private MonotonicRegister size = new MonotonicRegister("size", List.of(FilePath.ROOT_INO));
+    private MonotonicValueChecker size = new MonotonicValueChecker("size", List.of(FilePath.ROOT_INO));
 
     private FileSystemRun(long seed) {
         simulation = new Simulation(seed);
@@ -64,7 +64,7 @@ public final class FileSystemRun {
     }
 
     /**
-     * Runs the file system simulation for one seed with a {@link QuiesceOperator}. Returns the number of released
+     * Runs the file system simulation for one seed with a {@link QuiesceWorkload}. Returns the number of released
      * quiesce sets.
      *
      * @throws SimulationFailure if a check fails
@@ -72,7 +72,7 @@ public final class FileSystemRun {
     public static int withQuiesce(long seed) {
         var run = new FileSystemRun(seed);
         run.createFileSystem();
-        var operator = new QuiesceOperator(run.cluster, run.servers, run.users, run.tree != null);
+        var operator = new QuiesceWorkload(run.cluster, run.servers, run.users, run.tree != null);
         run.simulation.afterEvent(operator::observe);
         run.run(operator::stop);
         return operator.releases();

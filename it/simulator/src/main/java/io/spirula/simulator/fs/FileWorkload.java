@@ -36,9 +36,9 @@ final class FileWorkload {
     final SimCephFsClient client;
 
     private final RandomGenerator random;
-    private final MonotonicRegister own;
-    private final List<MonotonicRegister> owners;
-    private final MonotonicRegister size;
+    private final MonotonicValueChecker own;
+    private final List<MonotonicValueChecker> owners;
+    private final MonotonicValueChecker size;
     private final List<Long> directories;
     private boolean published;
     private boolean isBusy;
@@ -53,15 +53,16 @@ final class FileWorkload {
     FileWorkload(
             SimCephFsClient client,
             RandomGenerator random,
-            List<MonotonicRegister> owners,
-            MonotonicRegister size,
+            List<MonotonicValueChecker> owners,
+            MonotonicValueChecker size,
             List<Long> directories) {
         this.directories = directories;
         this.client = client;
         this.random = random;
         this.owners = owners;
         this.size = size;
-        own = new MonotonicRegister(client.toString(), List.of(directories.get(random.nextInt(directories.size()))));
+        own = new MonotonicValueChecker(
+                client.toString(), List.of(directories.get(random.nextInt(directories.size()))));
         owners.add(own);
     }
 
@@ -211,7 +212,7 @@ final class FileWorkload {
         next();
     }
 
-    private void readOwner(MonotonicRegister register, Runnable then) {
+    private void readOwner(MonotonicValueChecker register, Runnable then) {
         read(register, AUTH_SHARED, node -> node.owner.uid(), then);
     }
 
@@ -220,7 +221,7 @@ final class FileWorkload {
     }
 
     private void read(
-            MonotonicRegister register, int cap, ToLongFunction<ClientCache.CachedInode> field, Runnable then) {
+            MonotonicValueChecker register, int cap, ToLongFunction<ClientCache.CachedInode> field, Runnable then) {
         LongConsumer result = register.read(client);
         ClientCache.CachedInode node = cached(register);
         if (node != null && node.has(cap)) {
@@ -241,18 +242,18 @@ final class FileWorkload {
         });
     }
 
-    private ClientCache.@Nullable CachedInode cached(MonotonicRegister register) {
+    private ClientCache.@Nullable CachedInode cached(MonotonicValueChecker register) {
         return client.cache.find(
                 register.directories.getFirst(), Bytes.of(register.name), client.host.nanoTime(), client::mayUseCache);
     }
 
-    private void wrote(MonotonicRegister register, long value, ClientReply reply) {
+    private void wrote(MonotonicValueChecker register, long value, ClientReply reply) {
         expectSuccess(reply);
         register.written(client, value);
         next();
     }
 
-    private void wroteLocally(MonotonicRegister register, long value, ClientCache.CachedInode node, int bit) {
+    private void wroteLocally(MonotonicValueChecker register, long value, ClientCache.CachedInode node, int bit) {
         node.dirty |= bit;
         node.whenFlushed.add(() -> register.durable(value));
         register.written(client, value);
@@ -274,7 +275,7 @@ final class FileWorkload {
         return choice.get(random.nextInt(choice.size()));
     }
 
-    private FilePath path(MonotonicRegister register) {
+    private FilePath path(MonotonicValueChecker register) {
         long directory = random.nextInt(8) == 0 ? anyOf(register.directories) : register.directories.getFirst();
         return FilePath.of(directory, register.name);
     }

@@ -2,7 +2,7 @@ package io.spirula.simulator.fs;
 
 import static java.util.Objects.requireNonNull;
 
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.MdsInfo;
@@ -124,7 +124,7 @@ final class SimCephFsClient implements Dispatcher, MonClientListener {
         random = cluster.simulation().newRandom();
         ClusterBlueprint blueprint = cluster.blueprint();
 
-        var auth = new ClientAuth(
+        var auth = new CephxClientAuthenticator(
                 blueprint.authSettings(name), name, keyring, List.of(EntityType.MON, EntityType.MDS), random, host);
         MessengerOptions options =
                 MessengerOptions.client().withPolicy(EntityType.MDS, ConnectionPolicy.LOSSLESS_CLIENT);

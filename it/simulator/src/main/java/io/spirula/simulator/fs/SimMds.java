@@ -6,9 +6,9 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyType;
 import io.spirula.common.auth.Keyring;
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.mon.MonInfo;
@@ -84,10 +84,10 @@ final class SimMds {
     }
 
     /** Runs a command of {@code ceph tell}. */
-    CompletableFuture<Outcome> tell(Json command) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        CommandCall call =
-                CommandCall.parse(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, CommandCall.Caller.NOBODY);
+    CompletableFuture<CommandHandlerResult> tell(Json command) {
+        CompletableFuture<CommandHandlerResult> outcome = new CompletableFuture<>();
+        CommandInvocation call = CommandInvocation.parse(
+                List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, CommandInvocation.Caller.NOBODY);
         host.execute(() -> requireNonNull(daemon).commandTable().run(call, outcome::complete));
         return outcome;
     }
@@ -96,7 +96,7 @@ final class SimMds {
     void restart() {
         host.crash();
         host.restart();
-        daemon = new MdsDaemon(new MdsDaemon.Env(
+        daemon = new MdsDaemon(new MdsDaemon.MdsDependencies(
                 config,
                 heapBytes,
                 host,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * client's read or write must detect the damage, or else the PG repair that the simulated administrator requests at the
  * end.
  */
-record BitRotFault(Damage damage) implements Nemesis.Fault {
+record BitRotFault(CorruptionKind damage) implements Nemesis.FaultInjector {
     private static final Duration BETWEEN_REPAIRS = Duration.ofSeconds(20);
 
     private static final int MOST_PLACES = 4;
@@ -40,7 +40,7 @@ record BitRotFault(Damage damage) implements Nemesis.Fault {
      * A way to corrupt an object on an OSD. Returns a description of the damage for the log, or null if this object
      * cannot be damaged in this way.
      */
-    interface Damage {
+    interface CorruptionKind {
         @Nullable
         String inject(FaultContext context, SimOsd osd, ObjectLocation place, RandomGenerator random);
     }
@@ -50,9 +50,9 @@ record BitRotFault(Damage damage) implements Nemesis.Fault {
      *
      * @param parts the parts of objects that it damages, each as likely as the others
      */
-    static BitRotFault of(MemoryStore.DamageTarget... parts) {
+    static BitRotFault of(MemoryStore.DamagedObjectPart... parts) {
         return new BitRotFault((context, osd, place, random) -> {
-            MemoryStore.DamageTarget part = parts.length == 1 ? parts[0] : parts[random.nextInt(parts.length)];
+            MemoryStore.DamagedObjectPart part = parts.length == 1 ? parts[0] : parts[random.nextInt(parts.length)];
             return osd.damage(place.collection, place.object, part) ? "rots: " + part : null;
         });
     }

@@ -7,7 +7,7 @@ import io.spirula.osd.pg.PlacementGroup;
 import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.pglog.EcRollbackRecords;
 import io.spirula.osd.pglog.PgLog;
-import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
 import io.spirula.simulator.SimOsd;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param ofSettledWrites whether to wait until erasure-coded PGs can no longer roll back the first write that the disk
  *     will lose. With this wait, no acknowledged write may be lost, whichever OSDs are down.
  */
-record DiskRollbackFault(boolean ofSettledWrites) implements Nemesis.Fault {
+record DiskRollbackFault(boolean ofSettledWrites) implements Nemesis.FaultInjector {
     private static final Duration AGAIN = Duration.ofMillis(200);
     private static final int ATTEMPTS = 50;
     /** The time within which an erasure-coded write settles, that is, can no longer be rolled back. */
@@ -34,7 +34,7 @@ record DiskRollbackFault(boolean ofSettledWrites) implements Nemesis.Fault {
     @Override
     public void inject(FaultContext context, RandomGenerator random) {
         SimOsd osd = context.anyOsd(random);
-        MemoryStore.Disk disk = osd.contents();
+        MemoryStore.CommittedContents disk = osd.contents();
         MemoryStore.DiskImage backup = disk.image();
         Map<ShardPgId, EVersion> heads = new TreeMap<>();
         osd.pgs().forEach(pg -> heads.put(pg.id(), pg.members().log().head()));
@@ -93,7 +93,7 @@ record DiskRollbackFault(boolean ofSettledWrites) implements Nemesis.Fault {
                     Bytes settled = context.osds()
                             .get(member.osd())
                             .contents()
-                            .omapValue(CollectionId.of(id), PgMeta.objectOf(id), EcRollbackRecords.SETTLED_KEY);
+                            .omapValue(CollectionId.of(id), PgMetaObject.objectOf(id), EcRollbackRecords.SETTLED_KEY);
                     return needed.compareTo(settled == null ? EVersion.ZERO : EVersion.CODEC.fromBytes(settled)) <= 0;
                 });
     }

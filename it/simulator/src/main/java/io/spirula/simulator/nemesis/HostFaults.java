@@ -45,7 +45,7 @@ final class HostFaults {
     /** Shrinks an OSD's disk for a while, so that it is nearfull, backfillfull or full. */
     static void fillDisk(FaultContext context, RandomGenerator random) {
         SimOsd osd = context.anyOsd(random);
-        ObjectStore.Usage usage = osd.usage();
+        ObjectStore.DiskSpaceUsage usage = osd.usage();
         long used = usage.totalBytes() - usage.availableBytes();
         double ratio = FILL_RATIOS[random.nextInt(FILL_RATIOS.length)];
         context.note("osd." + osd.id() + " is full to " + ratio);

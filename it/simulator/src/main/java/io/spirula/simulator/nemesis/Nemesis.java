@@ -10,12 +10,12 @@ import java.util.random.RandomGenerator;
  * @param weight the relative frequency of the fault. Faults that help to expose the effects of others have a higher
  *     weight.
  */
-public record Nemesis(String name, Kind kind, int weight, Fault fault) {
+public record Nemesis(String name, ReplicaImpact kind, int weight, FaultInjector fault) {
     /**
      * The effect of a fault on the replicas, which determines the faults that it can be combined with without data
      * loss.
      */
-    public enum Kind {
+    public enum ReplicaImpact {
         /** A transient fault that neither moves nor damages durable data. */
         TRANSIENT,
         /**
@@ -36,7 +36,7 @@ public record Nemesis(String name, Kind kind, int weight, Fault fault) {
     }
 
     /** Injects one fault into a simulated cluster. */
-    public interface Fault {
+    public interface FaultInjector {
         void inject(FaultContext context, RandomGenerator random);
     }
 }

@@ -1,9 +1,9 @@
 package io.spirula.simulator.nemesis;
 
-import static io.spirula.simulator.nemesis.Nemesis.Kind.DAMAGES_REPLICAS;
-import static io.spirula.simulator.nemesis.Nemesis.Kind.DROPS_REQUESTS;
-import static io.spirula.simulator.nemesis.Nemesis.Kind.MOVES_DATA;
-import static io.spirula.simulator.nemesis.Nemesis.Kind.TRANSIENT;
+import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.DAMAGES_REPLICAS;
+import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.DROPS_REQUESTS;
+import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.MOVES_DATA;
+import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.TRANSIENT;
 
 import io.spirula.osd.store.memory.MemoryStore;
 import java.util.ArrayList;
@@ -26,18 +26,22 @@ public final class NemesisCatalog {
             new Nemesis("crash-monitor", TRANSIENT, 1, CrashFaults::monitor),
             new Nemesis("lose-disk", DAMAGES_REPLICAS, 1, HostFaults::loseDisk),
             new Nemesis("old-disk", DAMAGES_REPLICAS, 1, new DiskRollbackFault(false)),
-            new Nemesis("rot-block", DAMAGES_REPLICAS, 1, BitRotFault.of(MemoryStore.DamageTarget.BLOCK)),
+            new Nemesis("rot-block", DAMAGES_REPLICAS, 1, BitRotFault.of(MemoryStore.DamagedObjectPart.BLOCK)),
             new Nemesis(
                     "rot-record",
                     DAMAGES_REPLICAS,
                     1,
-                    BitRotFault.of(MemoryStore.DamageTarget.RECORD, MemoryStore.DamageTarget.PAIR)),
+                    BitRotFault.of(MemoryStore.DamagedObjectPart.RECORD, MemoryStore.DamagedObjectPart.PAIR)),
             new Nemesis("scrub", TRANSIENT, 1, AdminCommandFaults::scrub),
             new Nemesis("fill-disk", DROPS_REQUESTS, 1, HostFaults::fillDisk),
-            new Nemesis("cut-osds", TRANSIENT, 1, new NetworkPartitionFault(NetworkPartitionFault.PeerType.OSDS)),
+            new Nemesis("cut-osds", TRANSIENT, 1, new NetworkPartitionFault(NetworkPartitionFault.CutOffPeers.OSDS)),
             new Nemesis(
-                    "cut-monitors", TRANSIENT, 1, new NetworkPartitionFault(NetworkPartitionFault.PeerType.MONITORS)),
-            new Nemesis("cut-clients", TRANSIENT, 1, new NetworkPartitionFault(NetworkPartitionFault.PeerType.CLIENTS)),
+                    "cut-monitors",
+                    TRANSIENT,
+                    1,
+                    new NetworkPartitionFault(NetworkPartitionFault.CutOffPeers.MONITORS)),
+            new Nemesis(
+                    "cut-clients", TRANSIENT, 1, new NetworkPartitionFault(NetworkPartitionFault.CutOffPeers.CLIENTS)),
             new Nemesis("split-network", TRANSIENT, 3, NetworkFaults::split),
             new Nemesis("lose-link", TRANSIENT, 2, NetworkFaults::loseLink),
             new Nemesis("forget-session", TRANSIENT, 1, NetworkFaults::forgetSession),
@@ -77,7 +81,7 @@ public final class NemesisCatalog {
                     "wrong-size",
                     DAMAGES_REPLICAS,
                     1,
-                    BitRotFault.of(MemoryStore.DamageTarget.LAST_BYTE, MemoryStore.DamageTarget.END)),
+                    BitRotFault.of(MemoryStore.DamagedObjectPart.LAST_BYTE, MemoryStore.DamagedObjectPart.END)),
             new Nemesis("wrong-shard", DAMAGES_REPLICAS, 1, new BitRotFault(BitRotFault::misplace)),
             new Nemesis("old-shards", DAMAGES_REPLICAS, 1, new DiskRollbackFault(true)),
             new Nemesis("stale-shard", DAMAGES_REPLICAS, 1, new StaleShardFault(false)),

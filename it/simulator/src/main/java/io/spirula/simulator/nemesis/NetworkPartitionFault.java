@@ -13,9 +13,9 @@ import java.util.random.RandomGenerator;
 /**
  * Cuts the network between some hosts and an OSD, in one or both directions, permanently or repeatedly for a moment.
  */
-record NetworkPartitionFault(PeerType side) implements Nemesis.Fault {
+record NetworkPartitionFault(CutOffPeers side) implements Nemesis.FaultInjector {
     /** The hosts that are cut off from the OSD. */
-    enum PeerType {
+    enum CutOffPeers {
         OSDS,
         MONITORS,
         CLIENTS

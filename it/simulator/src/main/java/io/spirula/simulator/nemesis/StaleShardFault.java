@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * object's last entry. So runs with this fault have long logs, and the fault is not injected while PGs merge. The fault
  * also never removes clones from the snap set of shard 0, because snap trimming would then miss these clones.
  */
-public record StaleShardFault(boolean tears) implements Nemesis.Fault {
+public record StaleShardFault(boolean tears) implements Nemesis.FaultInjector {
     @Override
     public void inject(FaultContext context, RandomGenerator random) {
         SimOsd osd = context.anyOsd(random);

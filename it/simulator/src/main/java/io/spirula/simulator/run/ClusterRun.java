@@ -12,10 +12,10 @@ import io.spirula.simulator.Simulation;
 import io.spirula.simulator.SimulationFailure;
 import io.spirula.simulator.check.ClusterInvariants;
 import io.spirula.simulator.check.FinalStateChecker;
-import io.spirula.simulator.check.ModelOp;
-import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.check.LinearizabilityChecker;
+import io.spirula.simulator.check.ModeledRadosOp;
 import io.spirula.simulator.check.ReplicaComparison;
-import io.spirula.simulator.check.WatchHistory;
+import io.spirula.simulator.check.WatchNotifyChecker;
 import io.spirula.simulator.nemesis.FaultContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -31,9 +31,9 @@ import java.util.stream.Stream;
 
 /**
  * One run of the simulator: clients write and read a few objects at random while faults are injected.
- * {@link ObjectHistory} checks every reply, and {@link ClusterInvariants} checks the cluster after every event. At the
- * end all faults are healed. Then the cluster must become clean, answer all operations, and have the same objects on
- * all members.
+ * {@link LinearizabilityChecker} checks every reply, and {@link ClusterInvariants} checks the cluster after every
+ * event. At the end all faults are healed. Then the cluster must become clean, answer all operations, and have the same
+ * objects on all members.
  */
 public final class ClusterRun implements RandomOpClient.OperationTracker {
     /** The trace hash, the counts and the printed summary line of a finished cluster simulation. */
@@ -59,7 +59,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private static final int LAST_PATIENCE_SECONDS = 20;
 
     /** An operation that its client does not wait for any more. */
-    private record AbandonedOp(int operation, ObjectHistory object, SimClient.ClientProcess client) {}
+    private record AbandonedOp(int operation, LinearizabilityChecker object, SimClient.ClientProcess client) {}
 
     private final Simulation simulation;
     private final RunPlan plan;
@@ -67,9 +67,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private final CompletableFuture<Rados> operator;
     private final FaultContext context;
     private final UnfoundObjectResolver unfoundResolver;
-    private final List<ObjectHistory> objects = new ArrayList<>();
+    private final List<LinearizabilityChecker> objects = new ArrayList<>();
     private final List<RandomOpClient> sessions = new ArrayList<>();
-    private final List<WatchHistory> watched = new ArrayList<>();
+    private final List<WatchNotifyChecker> watched = new ArrayList<>();
     private final List<WatchNotifyClient> watchers = new ArrayList<>();
     private final List<SnapshotClient> snapshots = new ArrayList<>();
     private final List<PoolEventClient> events = new ArrayList<>(1);
@@ -89,7 +89,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
                 .operationTimeout(UnfoundObjectResolver.PATIENCE)
                 .connectAsync();
         for (int i = 0; i < plan.objects; i++) {
-            objects.add(new ObjectHistory("o" + i, plan.keepsClientsOrder()));
+            objects.add(new LinearizabilityChecker("o" + i, plan.keepsClientsOrder()));
         }
         var pool = new RandomOpClient.SharedPoolState(POOL, plan.changes, objects, this);
         SplittableRandom choices = new SplittableRandom(seed ^ 0xc11e47);
@@ -219,7 +219,8 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
             return;
         }
         for (int i = 0; i < WATCHED; i++) {
-            watched.add(new WatchHistory(simulation, WatchNotifyClient.name(i).toString()));
+            watched.add(
+                    new WatchNotifyChecker(simulation, WatchNotifyClient.name(i).toString()));
             await("the watched object is written", io.writeFull(WatchNotifyClient.name(i), Bytes.of("watched")));
         }
         SplittableRandom choices = new SplittableRandom(simulation.seed() ^ 0x3a7c4e5);
@@ -235,7 +236,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private void checkWatchers() {
         for (int i = 0; i < watched.size(); i++) {
             int object = i;
-            WatchHistory history = watched.get(i);
+            WatchNotifyChecker history = watched.get(i);
             WatchNotifyClient one = watchers.getFirst();
             await(
                     "all clients watch an object",
@@ -374,7 +375,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private void readAll() {
         RandomOpClient reader = sessions.getFirst();
         for (int i = 0; i < objects.size(); i++) {
-            reader.perform(i, new ModelOp.Read());
+            reader.perform(i, new ModeledRadosOp.Read());
             await("the last reads are answered", reader::isIdle, BOOT);
         }
     }
@@ -462,7 +463,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     }
 
     @Override
-    public void orphaned(int operation, ObjectHistory object, SimClient.ClientProcess client) {
+    public void orphaned(int operation, LinearizabilityChecker object, SimClient.ClientProcess client) {
         orphans.add(new AbandonedOp(operation, object, client));
     }
 }

@@ -15,9 +15,9 @@ import io.spirula.rgw.xml.XmlElement;
 import io.spirula.simulator.MonCommandJson;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimulationFailure;
-import io.spirula.simulator.check.BucketOp;
+import io.spirula.simulator.check.LinearizabilityChecker;
 import io.spirula.simulator.check.ModeledOperation;
-import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.check.ModeledS3Op;
 import io.spirula.simulator.run.RandomOpClient.OperationTracker;
 import io.spirula.simulator.run.SimClient.ClientProcess;
 import java.time.Duration;
@@ -37,8 +37,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some S3 gateways on one cluster, whose clients use the same bucket. {@link ObjectHistory} checks each response. At
- * the end, lists, counters and the objects in the pools must agree with the objects that can be read.
+ * Some S3 gateways on one cluster, whose clients use the same bucket. {@link LinearizabilityChecker} checks each
+ * response. At the end, lists, counters and the objects in the pools must agree with the objects that can be read.
  */
 final class GatewayWorkload {
     private static final String MAIN = "/main";
@@ -70,7 +70,7 @@ final class GatewayWorkload {
      * @param bucket the bucket's path
      * @param history the history of this object, or of the whole bucket if clients also create and delete it
      */
-    record WorkloadObject(String bucket, String key, ObjectHistory history) {
+    record WorkloadObject(String bucket, String key, LinearizabilityChecker history) {
         String path() {
             return bucket + "/" + key;
         }
@@ -98,12 +98,12 @@ final class GatewayWorkload {
         this.board = board;
         for (int i = random.nextInt(2, 24); i > 0; i--) {
             String key = (i % 3 == 0 ? "" : "folder" + i % 4 + "/") + "key" + i;
-            ObjectHistory history = new ObjectHistory(key, false);
-            history.begin(0, "", new BucketOp.CreateBucket());
+            LinearizabilityChecker history = new LinearizabilityChecker(key, false);
+            history.begin(0, "", new ModeledS3Op.CreateBucket());
             history.end(0, ModeledOperation.Result.of(200));
             targets.add(new WorkloadObject(MAIN, key, history));
         }
-        ObjectHistory fleeting = new ObjectHistory(FLEETING, false);
+        LinearizabilityChecker fleeting = new LinearizabilityChecker(FLEETING, false);
         FLEETING_KEYS.forEach(key -> targets.add(new WorkloadObject(FLEETING, key, fleeting)));
         RadosStoreSettings settings = RadosStoreSettings.DEFAULT
                 .withShardBytes(4096L << random.nextInt(4))
@@ -117,8 +117,8 @@ final class GatewayWorkload {
      * Records an S3 request whose result is unknown, because its gateway crashed or gave no definite answer. An
      * interrupted DeleteBucket stays undecided, because any later write to the bucket may complete the deletion.
      */
-    void orphaned(int id, ObjectHistory history, BucketOp op, ClientProcess client) {
-        if (op instanceof BucketOp.DeleteBucket) {
+    void orphaned(int id, LinearizabilityChecker history, ModeledS3Op op, ClientProcess client) {
+        if (op instanceof ModeledS3Op.DeleteBucket) {
             interrupted.add(id);
         } else {
             board.orphaned(id, history, client);
@@ -232,14 +232,14 @@ final class GatewayWorkload {
      */
     ModeledOperation.Result found(WorkloadObject target, S3Client.BufferedResponse answer) {
         if (answer.status() == 404) {
-            return answer.code().equals("NoSuchKey") ? BucketOp.found(target.name(), null) : BucketOp.NO_BUCKET;
+            return answer.code().equals("NoSuchKey") ? ModeledS3Op.found(target.name(), null) : ModeledS3Op.NO_BUCKET;
         }
         answer.expect(200, "GET of " + target);
         ObjectContent content = contents.get(answer.etag());
         if (content == null || !content.body().equals(answer.body())) {
             throw new SimulationFailure(target + " has the ETag " + answer.etag() + " and other data: " + answer);
         }
-        return BucketOp.found(target.name(), Bytes.of(answer.etag()));
+        return ModeledS3Op.found(target.name(), Bytes.of(answer.etag()));
     }
 
     /**
@@ -247,8 +247,9 @@ final class GatewayWorkload {
      *
      * @param etags the ETags of the listed objects by key
      */
-    record Listing(Map<String, String> etags, Set<String> prefixes) {
-        private static final Listing NO_BUCKET = new Listing(Map.of(), Set.of("there is no bucket"));
+    record BucketListingResult(Map<String, String> etags, Set<String> prefixes) {
+        private static final BucketListingResult NO_BUCKET =
+                new BucketListingResult(Map.of(), Set.of("there is no bucket"));
 
         /**
          * Returns what this listing says about one object, as a read result for the linearizability checker. Returns
@@ -256,24 +257,25 @@ final class GatewayWorkload {
          */
         ModeledOperation.@Nullable Result found(WorkloadObject target) {
             if (this == NO_BUCKET) {
-                return BucketOp.NO_BUCKET;
+                return ModeledS3Op.NO_BUCKET;
             }
             String etag = etags.get(target.key);
             return prefixes.contains(target.commonPrefix())
                     ? null
-                    : BucketOp.found(target.name(), etag == null ? null : Bytes.of(etag));
+                    : ModeledS3Op.found(target.name(), etag == null ? null : Bytes.of(etag));
         }
     }
 
     /** Lists a bucket page by page. Returns null if a gateway could not answer, or the bucket disappeared meanwhile. */
-    CompletableFuture<@Nullable Listing> list(S3Client client, String bucket, boolean withDelimiter, int pageSize) {
-        Listing listing = new Listing(new TreeMap<>(), new TreeSet<>());
+    CompletableFuture<@Nullable BucketListingResult> list(
+            S3Client client, String bucket, boolean withDelimiter, int pageSize) {
+        BucketListingResult listing = new BucketListingResult(new TreeMap<>(), new TreeSet<>());
         String query = bucket + "?list-type=2&max-keys=" + pageSize + (withDelimiter ? "&delimiter=%2F" : "");
         String[] token = {""};
-        @Nullable Listing[] result = {listing};
+        @Nullable BucketListingResult[] result = {listing};
         return AsyncLoop.whileTrue(() -> client.send("GET", query + token[0]).thenApply(answer -> {
                     if (answer.isUndecided() || answer.code().equals("NoSuchBucket")) {
-                        result[0] = answer.status() == 404 && token[0].isEmpty() ? Listing.NO_BUCKET : null;
+                        result[0] = answer.status() == 404 && token[0].isEmpty() ? BucketListingResult.NO_BUCKET : null;
                         return false;
                     }
                     answer.expect(200, "a list");
@@ -329,14 +331,14 @@ final class GatewayWorkload {
     private CompletableFuture<Void> completeDeletions(S3Client client) {
         WorkloadObject target = targets(FLEETING).getFirst();
         ObjectContent content = newContent(new SplittableRandom(0));
-        BucketOp put = new BucketOp.Put(target.name(), Bytes.of(content.etag), false);
+        ModeledS3Op put = new ModeledS3Op.Put(target.name(), Bytes.of(content.etag), false);
         return write(target, put, () -> client.send("PUT", target.path(), content.body()))
                 .thenAccept(x -> interrupted.forEach(target.history::abandon))
-                .thenCompose(x -> write(target, new BucketOp.CreateBucket(), () -> client.send("PUT", FLEETING)));
+                .thenCompose(x -> write(target, new ModeledS3Op.CreateBucket(), () -> client.send("PUT", FLEETING)));
     }
 
     private CompletableFuture<Void> write(
-            WorkloadObject target, BucketOp op, Supplier<CompletableFuture<S3Client.BufferedResponse>> request) {
+            WorkloadObject target, ModeledS3Op op, Supplier<CompletableFuture<S3Client.BufferedResponse>> request) {
         int id = board.nextOperation();
         target.history.begin(id, "the last client", op);
         return request.get().thenAccept(answer -> target.history.end(id, ModeledOperation.Result.of(answer.status())));
@@ -356,7 +358,7 @@ final class GatewayWorkload {
         objects.clear();
         return AsyncLoop.each(targets, target -> {
             int id = board.nextOperation();
-            target.history.begin(id, session.host().name(), new BucketOp.Get(target.name()));
+            target.history.begin(id, session.host().name(), new ModeledS3Op.Get(target.name()));
             return session.client().send("GET", target.path()).thenAccept(answer -> {
                 target.history.end(id, found(target, answer));
                 if (answer.status() == 200) {
@@ -368,8 +370,8 @@ final class GatewayWorkload {
 
     private CompletableFuture<Void> compareLists(S3Client client, Map<WorkloadObject, ObjectContent> objects) {
         return AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> {
-            Listing all = new Listing(new TreeMap<>(), new TreeSet<>());
-            Listing top = new Listing(new TreeMap<>(), new TreeSet<>());
+            BucketListingResult all = new BucketListingResult(new TreeMap<>(), new TreeSet<>());
+            BucketListingResult top = new BucketListingResult(new TreeMap<>(), new TreeSet<>());
             objects.forEach((target, content) -> {
                 if (target.bucket.equals(bucket)) {
                     all.etags.put(target.key, content.etag);

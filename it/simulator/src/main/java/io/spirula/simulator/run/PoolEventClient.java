@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.EventPosition;
 import io.spirula.librados.WriteOperation;
 import io.spirula.simulator.SimCluster;
-import io.spirula.simulator.check.EventHistory;
+import io.spirula.simulator.check.PoolEventChecker;
 import java.util.random.RandomGenerator;
 
 /**
@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 final class PoolEventClient extends SimClient {
     private static final int OBJECTS = 3;
 
-    final EventHistory history = new EventHistory();
+    final PoolEventChecker history = new PoolEventChecker();
 
     private EventPosition position = EventPosition.START;
     private boolean writing;

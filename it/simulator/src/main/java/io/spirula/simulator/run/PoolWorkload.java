@@ -5,8 +5,8 @@ import io.spirula.librados.IoCtx;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.Simulation;
 import io.spirula.simulator.SimulationFailure;
-import io.spirula.simulator.check.ModelOp;
-import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.check.LinearizabilityChecker;
+import io.spirula.simulator.check.ModeledRadosOp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class PoolWorkload implements RandomOpClient.OperationTracker {
     final List<RandomOpClient> sessions = new ArrayList<>();
     private final Simulation simulation;
     private final IoCtx io;
-    private final List<ObjectHistory> objects = new ArrayList<>();
+    private final List<LinearizabilityChecker> objects = new ArrayList<>();
     /** The start times of the operations in progress. */
     private final Map<Integer, Long> begun = new HashMap<>();
 
@@ -44,7 +44,7 @@ final class PoolWorkload implements RandomOpClient.OperationTracker {
         simulation = cluster.simulation();
         this.io = io;
         for (int i = 0; i < CHANGED_OBJECTS; i++) {
-            objects.add(new ObjectHistory("o" + i, true));
+            objects.add(new LinearizabilityChecker("o" + i, true));
         }
         var pool = new RandomOpClient.SharedPoolState(
                 io.poolName(), new RandomWriteGenerator(coded, false, false, false), objects, this);
@@ -82,7 +82,7 @@ final class PoolWorkload implements RandomOpClient.OperationTracker {
     void readAll() {
         RandomOpClient reader = sessions.getFirst();
         for (int i = 0; i < objects.size(); i++) {
-            reader.perform(i, new ModelOp.Read());
+            reader.perform(i, new ModeledRadosOp.Read());
         }
         if (!simulation.runUntil(reader::isIdle, TIMEOUT)) {
             throw new SimulationFailure("the last reads are not answered");
@@ -119,7 +119,7 @@ final class PoolWorkload implements RandomOpClient.OperationTracker {
     }
 
     @Override
-    public void orphaned(int operation, ObjectHistory object, SimClient.ClientProcess client) {
+    public void orphaned(int operation, LinearizabilityChecker object, SimClient.ClientProcess client) {
         throw new SimulationFailure(client.host() + " has no deadline, but abandons operation " + operation);
     }
 }

@@ -6,8 +6,8 @@ import io.spirula.librados.RadosBuilder;
 import io.spirula.librados.RadosException;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimulationFailure;
-import io.spirula.simulator.check.ModelOp;
-import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.check.LinearizabilityChecker;
+import io.spirula.simulator.check.ModeledRadosOp;
 import io.spirula.simulator.nemesis.FaultContext;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
      * operation tracker.
      */
     record SharedPoolState(
-            String name, RandomWriteGenerator changes, List<ObjectHistory> objects, OperationTracker board) {}
+            String name, RandomWriteGenerator changes, List<LinearizabilityChecker> objects, OperationTracker board) {}
 
     /** Assigns IDs to the operations of all clients, and records how they end. */
     interface OperationTracker {
@@ -36,7 +36,7 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
         void answered(int operation);
 
         /** Records that a client crashed or timed out before the reply came. Its operation may still take effect. */
-        void orphaned(int operation, ObjectHistory object, ClientProcess client);
+        void orphaned(int operation, LinearizabilityChecker object, ClientProcess client);
     }
 
     private static final int MOST_IN_FLIGHT = 3;
@@ -142,7 +142,7 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
     @Override
     void act() {
         int object = random.nextInt(pool.objects.size());
-        ModelOp op = choose();
+        ModeledRadosOp op = choose();
         int limit = random.nextInt(3) == 0 ? MOST_IN_FLIGHT : 1;
         // A client that only reads continues with another object while one object, or its OSD, keeps it waiting.
         boolean may = reads == READS_OF ? !inFlight.containsValue(object) : inFlight.size() < limit;
@@ -152,19 +152,19 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
         }
     }
 
-    private ModelOp choose() {
+    private ModeledRadosOp choose() {
         Bytes unique = Bytes.of("<" + number + "." + ++begun + ">");
         Bytes name = NAMES.get(random.nextInt(NAMES.size()));
         if (random.nextInt(READS_OF) < reads) {
-            return new ModelOp.Read();
+            return new ModeledRadosOp.Read();
         }
         return pool.changes.next(random, name, unique);
     }
 
-    void perform(int object, ModelOp op) {
+    void perform(int object, ModeledRadosOp op) {
         int id = pool.board.nextOperation();
         inFlight.put(id, object);
-        ObjectHistory history = pool.objects.get(object);
+        LinearizabilityChecker history = pool.objects.get(object);
         history.begin(id, host + "/" + host.incarnation(), op);
         long begunNanos = host.nanoTime();
         cluster.simulation().whenDone(op.start(connected().async(), Bytes.of("o" + object)), (result, error) -> {

@@ -1,7 +1,7 @@
 package io.spirula.simulator.run;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.simulator.check.ModelOp;
+import io.spirula.simulator.check.ModeledRadosOp;
 import io.spirula.simulator.check.SubOp;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,47 +33,52 @@ record RandomWriteGenerator(boolean coded, boolean overwrites, boolean calls, bo
      * @param name the name of the attribute or the omap key that it may concern
      * @param unique the data, or the value, that it may write
      */
-    ModelOp next(RandomGenerator random, Bytes name, Bytes unique) {
+    ModeledRadosOp next(RandomGenerator random, Bytes name, Bytes unique) {
         if (large && random.nextInt(3) == 0) {
             return ofBlocks(random, unique);
         }
         if (overwrites && random.nextInt(3) > 0) {
-            return new ModelOp.Write(random.nextInt(random.nextBoolean() ? 60 : 200), unique);
+            return new ModeledRadosOp.Write(random.nextInt(random.nextBoolean() ? 60 : 200), unique);
         }
         if (calls && random.nextInt(3) == 0) {
             return compound(random, name, unique);
         }
         int scale = coded ? 10 : 1;
         return switch (random.nextInt(17)) {
-            case 0, 1 -> new ModelOp.WriteFull(unique);
-            case 2, 3, 4 -> new ModelOp.Append(unique);
-            case 5, 6 -> new ModelOp.Write(random.nextInt(20 * scale), unique);
-            case 7 -> new ModelOp.Truncate(random.nextInt(40 * scale));
-            case 8 -> new ModelOp.Zero(random.nextInt(20 * scale), random.nextInt(1, 20 * scale));
-            case 9 -> new ModelOp.SetAttribute(name, unique);
-            case 10 -> new ModelOp.RemoveAttribute(name);
-            case 11 -> coded ? new ModelOp.Append(unique) : new ModelOp.SetOmap(name, unique);
+            case 0, 1 -> new ModeledRadosOp.WriteFull(unique);
+            case 2, 3, 4 -> new ModeledRadosOp.Append(unique);
+            case 5, 6 -> new ModeledRadosOp.Write(random.nextInt(20 * scale), unique);
+            case 7 -> new ModeledRadosOp.Truncate(random.nextInt(40 * scale));
+            case 8 -> new ModeledRadosOp.Zero(random.nextInt(20 * scale), random.nextInt(1, 20 * scale));
+            case 9 -> new ModeledRadosOp.SetAttribute(name, unique);
+            case 10 -> new ModeledRadosOp.RemoveAttribute(name);
+            case 11 -> coded ? new ModeledRadosOp.Append(unique) : new ModeledRadosOp.SetOmap(name, unique);
             case 12 -> {
                 boolean one = random.nextBoolean();
-                yield coded ? new ModelOp.Read() : one ? new ModelOp.RemoveOmap(name) : new ModelOp.ClearOmap();
+                yield coded
+                        ? new ModeledRadosOp.Read()
+                        : one ? new ModeledRadosOp.RemoveOmap(name) : new ModeledRadosOp.ClearOmap();
             }
-            case 13 -> new ModelOp.CreateExclusively(unique);
-            case 14 -> coded ? new ModelOp.Append(unique) : new ModelOp.AppendIf(name, unique, unique);
-            case 15 -> new ModelOp.WriteIfExists(unique);
-            default -> new ModelOp.Remove();
+            case 13 -> new ModeledRadosOp.CreateExclusively(unique);
+            case 14 ->
+                coded
+                        ? new ModeledRadosOp.Append(unique)
+                        : new ModeledRadosOp.AppendIfXattrEquals(name, unique, unique);
+            case 15 -> new ModeledRadosOp.WriteIfExists(unique);
+            default -> new ModeledRadosOp.Remove();
         };
     }
 
-    private static ModelOp ofBlocks(RandomGenerator random, Bytes unique) {
+    private static ModeledRadosOp ofBlocks(RandomGenerator random, Bytes unique) {
         int offset = aligned(random, random.nextInt(random.nextInt(4) == 0 ? 300_000 : 70_000));
         int least = random.nextBoolean() ? 0 : LIMITS[random.nextInt(LIMITS.length)];
         int length = least + Math.max(least == 0 ? BLOCK : 0, aligned(random, random.nextInt(20_000)));
         return switch (random.nextInt(10)) {
-            case 0, 1 -> new ModelOp.WriteFull(numbered(unique, length));
-            case 2 -> new ModelOp.Append(numbered(unique, length));
-            case 3 -> new ModelOp.Truncate(offset);
-            case 4 -> new ModelOp.Zero(offset, length);
-            default -> new ModelOp.Write(offset, numbered(unique, length));
+            case 0, 1 -> new ModeledRadosOp.WriteFull(numbered(unique, length));
+            case 2 -> new ModeledRadosOp.Append(numbered(unique, length));
+            case 3 -> new ModeledRadosOp.Truncate(offset);
+            case 4 -> new ModeledRadosOp.Zero(offset, length);
+            default -> new ModeledRadosOp.Write(offset, numbered(unique, length));
         };
     }
 
@@ -97,35 +102,36 @@ record RandomWriteGenerator(boolean coded, boolean overwrites, boolean calls, bo
     }
 
     /** Returns a request whose guards may come before, between or after its changes. */
-    private ModelOp compound(RandomGenerator random, Bytes name, Bytes unique) {
+    private ModeledRadosOp compound(RandomGenerator random, Bytes name, Bytes unique) {
         List<SubOp> parts = new ArrayList<>();
         for (int i = random.nextInt(MOST_PARTS); i > 0; i--) {
             parts.add(random.nextBoolean() ? change(random, name, unique) : guard(random, name, unique));
         }
         parts.add(random.nextInt(parts.size() + 1), change(random, name, unique));
-        if (parts.contains(new SubOp.Capitalize())) {
-            parts.addFirst(new SubOp.IfExists());
+        if (parts.contains(new SubOp.UpperCaseObjectData())) {
+            parts.addFirst(new SubOp.AssertExistsGuard());
         }
-        return new ModelOp.Compound(List.copyOf(parts));
+        return new ModeledRadosOp.Compound(List.copyOf(parts));
     }
 
     private SubOp change(RandomGenerator random, Bytes name, Bytes unique) {
         return switch (random.nextInt(coded ? 3 : 5)) {
             case 0 -> new SubOp.Append(Bytes.of("x" + unique.utf8())); // with a letter to capitalize
             case 1 -> new SubOp.IncrementVersionIfBelow(random.nextInt(1, 10));
-            case 2 -> new SubOp.AppendXattr(name);
+            case 2 -> new SubOp.AppendXattrValueToData(name);
             case 3 -> new SubOp.NumopsAdd(random.nextInt(1, 3));
-            default -> new SubOp.Capitalize();
+            default -> new SubOp.UpperCaseObjectData();
         };
     }
 
     /** Returns a random guard (an existence check or a comparison), chosen so that both outcomes are common. */
     private SubOp guard(RandomGenerator random, Bytes name, Bytes unique) {
         return switch (random.nextInt(coded ? 3 : 4)) {
-            case 0 -> new SubOp.IfExists();
-            case 1 -> new SubOp.IfAttribute(name, random.nextInt(4) > 0, unique);
-            case 2 -> new SubOp.IfVersionBelow(random.nextInt(1, 6));
-            default -> new SubOp.IfCounter(Bytes.of(List.of("", "", "1", "2").get(random.nextInt(4))));
+            case 0 -> new SubOp.AssertExistsGuard();
+            case 1 -> new SubOp.CmpXattrGuard(name, random.nextInt(4) > 0, unique);
+            case 2 -> new SubOp.VersionBelowGuard(random.nextInt(1, 6));
+            default ->
+                new SubOp.OmapCounterGuard(Bytes.of(List.of("", "", "1", "2").get(random.nextInt(4))));
         };
     }
 }

@@ -33,7 +33,7 @@ final class RunPlan {
         }
 
         boolean needsClean() {
-            return whenClean || nemesis.kind() == Nemesis.Kind.DAMAGES_REPLICAS;
+            return whenClean || nemesis.kind() == Nemesis.ReplicaImpact.DAMAGES_REPLICAS;
         }
     }
 
@@ -189,12 +189,12 @@ final class RunPlan {
 
     /** Returns whether each client's operations take effect in order. They do not if a fault makes OSDs drop writes. */
     boolean keepsClientsOrder() {
-        return injections.stream().noneMatch(s -> s.nemesis().kind() == Nemesis.Kind.DROPS_REQUESTS);
+        return injections.stream().noneMatch(s -> s.nemesis().kind() == Nemesis.ReplicaImpact.DROPS_REQUESTS);
     }
 
     /** Returns whether a planned fault may damage replicas. */
     boolean damagesReplicas() {
-        return injections.stream().anyMatch(s -> s.nemesis().kind() == Nemesis.Kind.DAMAGES_REPLICAS);
+        return injections.stream().anyMatch(s -> s.nemesis().kind() == Nemesis.ReplicaImpact.DAMAGES_REPLICAS);
     }
 
     private static FaultInjection injection(int number, List<Nemesis> kinds, RandomGenerator random) {

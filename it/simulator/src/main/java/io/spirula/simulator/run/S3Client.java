@@ -101,7 +101,7 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
         }
         String signed = query.matches("uploads|uploadId=.*|partNumber=.*") ? target : path;
         all.set("authorization", "AWS anna:" + sign(method + "\n\n\n" + all.get("date") + "\n" + signed));
-        ByteSource source = body.size() <= SHORT_BYTES ? ByteSource.of(body) : new SlowBody(body);
+        ByteSource source = body.size() <= SHORT_BYTES ? ByteSource.of(body) : new SlowRequestBody(body);
         return service.handle(new Request(method, path, query, all, source, "192.0.2.7", false))
                 .thenCompose(this::read);
     }
@@ -120,11 +120,11 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
         return Base64.getEncoder().encodeToString(Hmac.sha1("secret", text));
     }
 
-    private final class SlowBody implements ByteSource {
+    private final class SlowRequestBody implements ByteSource {
         private final int pieceBytes;
         private Bytes rest;
 
-        SlowBody(Bytes body) {
+        SlowRequestBody(Bytes body) {
             pieceBytes = body.size() / PIECES + 1;
             rest = body;
         }

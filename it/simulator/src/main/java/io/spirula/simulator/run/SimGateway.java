@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
@@ -14,9 +14,9 @@ import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimulationFailure;
-import io.spirula.simulator.check.BucketOp;
+import io.spirula.simulator.check.LinearizabilityChecker;
 import io.spirula.simulator.check.ModeledOperation;
-import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.check.ModeledS3Op;
 import io.spirula.simulator.nemesis.FaultContext;
 import io.spirula.simulator.run.GatewayWorkload.WorkloadObject;
 import io.spirula.simulator.run.S3Client.BufferedResponse;
@@ -51,14 +51,14 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     private static final int STEPS_OF_A_PROCESS = 150;
 
     /** The gateway and its S3 client in a process that has connected to the cluster. */
-    private record OpenGateway(ObjectGateway gateway, S3Client client) {}
+    private record GatewayWithS3Client(GatewayStorageLayer gateway, S3Client client) {}
 
-    private record InFlightS3Op(ObjectHistory history, BucketOp op) {}
+    private record InFlightS3Op(LinearizabilityChecker history, ModeledS3Op op) {}
 
     private final GatewayWorkload work;
     private final RadosStoreSettings settings;
     private final Map<Integer, InFlightS3Op> begun = new LinkedHashMap<>();
-    private @Nullable OpenGateway running;
+    private @Nullable GatewayWithS3Client running;
     private int inProgress;
     private boolean collecting;
 
@@ -79,14 +79,14 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
                     process = new ClientProcess(host, rados.instanceId());
                     return RadosStore.open(rados, environment, settings);
                 })
-                .thenCompose(store -> ObjectGateway.open(
+                .thenCompose(store -> GatewayStorageLayer.open(
                         store, host, environment.random(), GARBAGE_DELAY, EncryptionSettings.DEFAULT))
                 .thenAccept(gateway -> {
                     gateway.enableCache();
                     var authenticator = new Authenticator(new CredentialLookup(gateway), host);
                     var addressing = new RequestTargetParser(List.of(), List.of());
                     var service = new S3Service(gateway, host, authenticator, addressing, S3ServiceOptions.DEFAULT);
-                    running = new OpenGateway(gateway, new S3Client(host, random, service));
+                    running = new GatewayWithS3Client(gateway, new S3Client(host, random, service));
                 });
     }
 
@@ -108,7 +108,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         collect();
     }
 
-    ObjectGateway gateway() {
+    GatewayStorageLayer gateway() {
         return Objects.requireNonNull(running, "open").gateway;
     }
 
@@ -169,7 +169,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         } else if (kind < 13) {
             get(target);
         } else if (kind < 16) {
-            request(target, new BucketOp.Delete(target.name()), () -> client().send("DELETE", target.path()));
+            request(target, new ModeledS3Op.Delete(target.name()), () -> client().send("DELETE", target.path()));
         } else if (kind < 18) {
             list(target.bucket(), random.nextBoolean());
         } else {
@@ -193,10 +193,10 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
 
     private void changeBucket(WorkloadObject target, boolean create) {
         if (create) {
-            request(target, new BucketOp.CreateBucket(), () -> client().send("PUT", target.bucket()));
+            request(target, new ModeledS3Op.CreateBucket(), () -> client().send("PUT", target.bucket()));
             return;
         }
-        int id = begin(target.history(), new BucketOp.DeleteBucket());
+        int id = begin(target.history(), new ModeledS3Op.DeleteBucket());
         // Of several deletions at the same time, any may succeed.
         run(client().send("DELETE", target.bucket())
                 .thenAccept(answer ->
@@ -204,12 +204,12 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     }
 
     /** Sends a write, and passes its status to the object's history. */
-    private void request(WorkloadObject target, BucketOp op, Supplier<CompletableFuture<BufferedResponse>> call) {
+    private void request(WorkloadObject target, ModeledS3Op op, Supplier<CompletableFuture<BufferedResponse>> call) {
         int id = begin(target.history(), op);
         run(call.get().thenAccept(answer -> end(id, answer, a -> ModeledOperation.Result.of(a.status()))));
     }
 
-    private int begin(ObjectHistory history, BucketOp op) {
+    private int begin(LinearizabilityChecker history, ModeledS3Op op) {
         int id = work.board.nextOperation();
         begun.put(id, new InFlightS3Op(history, op));
         history.begin(id, host + "/" + host.incarnation(), op);
@@ -218,7 +218,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
 
     private void end(int id, BufferedResponse answer, Function<BufferedResponse, ModeledOperation.Result> result) {
         InFlightS3Op request = Objects.requireNonNull(begun.remove(id));
-        ObjectHistory history = request.history;
+        LinearizabilityChecker history = request.history;
         if (answer.isUndecided()) {
             history.note(id + " ends with " + answer);
             history.stopWaiting(id);
@@ -231,13 +231,13 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
 
     private void put(WorkloadObject target, boolean exclusively) {
         GatewayWorkload.ObjectContent content = work.newContent(random);
-        BucketOp op = new BucketOp.Put(target.name(), Bytes.of(content.etag()), exclusively);
+        ModeledS3Op op = new ModeledS3Op.Put(target.name(), Bytes.of(content.etag()), exclusively);
         String[] condition = exclusively ? new String[] {"if-none-match", "*"} : new String[0];
         request(target, op, () -> client().send("PUT", target.path(), content.body(), condition));
     }
 
     private void get(WorkloadObject target) {
-        int id = begin(target.history(), new BucketOp.Get(target.name()));
+        int id = begin(target.history(), new ModeledS3Op.Get(target.name()));
         run(client().send("GET", target.path()).thenAccept(answer -> end(id, answer, a -> work.found(target, a))));
     }
 
@@ -266,7 +266,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
                 if (abort || parts.stream().anyMatch(part -> part.join().status() != 200)) {
                     run(client().send("DELETE", upload));
                 } else {
-                    BucketOp op = new BucketOp.Put(target.name(), Bytes.of(content.etag()), false);
+                    ModeledS3Op op = new ModeledS3Op.Put(target.name(), Bytes.of(content.etag()), false);
                     request(target, op, () -> client().send("POST", upload, content.partList()));
                 }
             });
@@ -280,7 +280,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
             return;
         }
         Map<WorkloadObject, Integer> reads = new LinkedHashMap<>();
-        targets.forEach(target -> reads.put(target, begin(target.history(), new BucketOp.Get(target.name()))));
+        targets.forEach(target -> reads.put(target, begin(target.history(), new ModeledS3Op.Get(target.name()))));
         run(work.list(client(), bucket, withDelimiter, random.nextInt(1, 10))
                 .thenAccept(listing -> reads.forEach((target, id) -> {
                     ModeledOperation.Result found = listing == null ? null : listing.found(target);

@@ -5,8 +5,8 @@ import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.librados.IoCtx;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimulationFailure;
-import io.spirula.simulator.check.ModelOp;
 import io.spirula.simulator.check.ModeledOperation;
+import io.spirula.simulator.check.ModeledRadosOp;
 import io.spirula.simulator.check.ObjectState;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ final class SnapshotClient extends SimClient {
             case 2 -> snapshot.ifPresent(this::remove);
             case 3 -> snapshot.ifPresent(id -> restore(object, id));
             case 4, 5 -> snapshot.ifPresent(id -> read(object, id));
-            case 6 -> perform(object, new ModelOp.Read(), connected(), now.get(object));
+            case 6 -> perform(object, new ModeledRadosOp.Read(), connected(), now.get(object));
             default -> change(object);
         }
     }
@@ -112,17 +112,17 @@ final class SnapshotClient extends SimClient {
 
     private void read(int object, long snapshot) {
         ObjectState then = Objects.requireNonNull(snapshots.get(snapshot)).get(object);
-        perform(object, new ModelOp.Read(), connected().atSnapshot(snapshot), then);
+        perform(object, new ModeledRadosOp.Read(), connected().atSnapshot(snapshot), then);
     }
 
     private void change(int object) {
         Bytes name = NAMES.get(random.nextInt(NAMES.size()));
-        ModelOp change = changes.next(random, name, Bytes.of("<" + ++begun + ">"));
+        ModeledRadosOp change = changes.next(random, name, Bytes.of("<" + ++begun + ">"));
         perform(object, change, connected().withSnapContext(context), now.get(object));
     }
 
     /** Carries out an operation on an object with known contents. Throws SimulationFailure if the result is wrong. */
-    private void perform(int object, ModelOp op, IoCtx where, ObjectState before) {
+    private void perform(int object, ModeledRadosOp op, IoCtx where, ObjectState before) {
         ModeledOperation.Effect effect = op.on(before);
         if (op.writes()) {
             now.set(object, effect.next());
@@ -144,7 +144,7 @@ final class SnapshotClient extends SimClient {
         List<Runnable> all = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {
             int object = i;
-            all.add(() -> perform(object, new ModelOp.Read(), connected(), now.get(object)));
+            all.add(() -> perform(object, new ModeledRadosOp.Read(), connected(), now.get(object)));
             for (long snapshot : snapshots.keySet()) {
                 all.add(() -> read(object, snapshot));
             }

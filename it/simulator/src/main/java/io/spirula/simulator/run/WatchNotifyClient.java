@@ -8,7 +8,7 @@ import io.spirula.librados.Notification;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WatchHandler;
 import io.spirula.simulator.SimCluster;
-import io.spirula.simulator.check.WatchHistory;
+import io.spirula.simulator.check.WatchNotifyChecker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,19 +29,19 @@ final class WatchNotifyClient extends SimClient {
     private static final int MOST_NOTIFICATIONS = 2;
 
     private final int number;
-    private final List<WatchHistory> objects;
-    private final Map<Integer, WatchHistory.TrackedWatch> mine = new LinkedHashMap<>();
+    private final List<WatchNotifyChecker> objects;
+    private final Map<Integer, WatchNotifyChecker.TrackedWatch> mine = new LinkedHashMap<>();
 
     private int notifications;
     private int inFlight;
 
-    WatchNotifyClient(int number, SimCluster cluster, RandomGenerator random, List<WatchHistory> objects) {
+    WatchNotifyClient(int number, SimCluster cluster, RandomGenerator random, List<WatchNotifyChecker> objects) {
         super("watcher." + number, cluster, random);
         this.number = number;
         this.objects = objects;
         cluster.simulation().afterEvent(where -> {
             if (where == host) {
-                mine.values().forEach(WatchHistory.TrackedWatch::updateConfirmedTime);
+                mine.values().forEach(WatchNotifyChecker.TrackedWatch::updateConfirmedTime);
             }
         });
         cluster.network().observe((from, message) -> {
@@ -72,8 +72,8 @@ final class WatchNotifyClient extends SimClient {
         if (mine.isEmpty()) {
             watch(number % objects.size());
         }
-        return mine.values().stream().anyMatch(WatchHistory.TrackedWatch::isEstablished)
-                && mine.values().stream().allMatch(WatchHistory.TrackedWatch::isEstablished);
+        return mine.values().stream().anyMatch(WatchNotifyChecker.TrackedWatch::isEstablished)
+                && mine.values().stream().allMatch(WatchNotifyChecker.TrackedWatch::isEstablished);
     }
 
     @Override
@@ -85,7 +85,8 @@ final class WatchNotifyClient extends SimClient {
         switch (random.nextInt(16)) {
             case 0, 1 -> unwatch(object);
             case 2, 3 -> {
-                List<WatchHistory.TrackedWatch> before = objects.get(object).established();
+                List<WatchNotifyChecker.TrackedWatch> before =
+                        objects.get(object).established();
                 list(object, list -> objects.get(object).listed(before, list));
             }
             case 4 -> {
@@ -107,7 +108,7 @@ final class WatchNotifyClient extends SimClient {
             return;
         }
         int life = LIVES.get(random.nextInt(LIVES.size()));
-        WatchHistory.TrackedWatch watch =
+        WatchNotifyChecker.TrackedWatch watch =
                 objects.get(object).begin(host + "/" + host.incarnation(), process.number(), life);
         mine.put(object, watch);
         var registering = connected().async().watch(name(object), handler(object, watch), Duration.ofSeconds(life));
@@ -121,7 +122,7 @@ final class WatchNotifyClient extends SimClient {
         });
     }
 
-    private WatchHandler handler(int object, WatchHistory.TrackedWatch watch) {
+    private WatchHandler handler(int object, WatchNotifyChecker.TrackedWatch watch) {
         return new WatchHandler() {
             @Override
             public void notified(Notification notification) {
@@ -153,7 +154,7 @@ final class WatchNotifyClient extends SimClient {
     }
 
     private void unwatch(int object) {
-        WatchHistory.TrackedWatch watch = mine.get(object);
+        WatchNotifyChecker.TrackedWatch watch = mine.get(object);
         if (watch == null || !watch.isEstablished()) {
             return;
         }
@@ -180,9 +181,9 @@ final class WatchNotifyClient extends SimClient {
 
     /** Notifies an object's watchers. */
     void notifyWatchers(int object, int patience, Consumer<NotifyReplies> then) {
-        WatchHistory history = objects.get(object);
+        WatchNotifyChecker history = objects.get(object);
         Bytes text = Bytes.of(number + "." + ++notifications);
-        List<WatchHistory.TrackedWatch> before = history.established();
+        List<WatchNotifyChecker.TrackedWatch> before = history.established();
         history.note(host + " notifies: " + text);
         var notified = connected().async().notify(name(object), text, Duration.ofSeconds(patience));
         begin("the notification " + text, notified, replies -> {
@@ -194,7 +195,7 @@ final class WatchNotifyClient extends SimClient {
     private void crash() {
         host.crash();
         io = null;
-        mine.values().forEach(WatchHistory.TrackedWatch::ends);
+        mine.values().forEach(WatchNotifyChecker.TrackedWatch::ends);
         mine.clear();
         inFlight = 0;
         cluster.later(Duration.ofMillis(random.nextInt(20_000)), this::restart);

@@ -21,7 +21,7 @@ public final class SimulateStore {
         Map<String, Integer> totals = new ConcurrentSkipListMap<>();
         SeedRunner.Result result = seeds.run(
                 seed -> {
-                    SortedMap<String, Integer> counts = StoreRun.of(seed);
+                    SortedMap<String, Integer> counts = ObjectStoreSimulationRun.of(seed);
                     counts.forEach((name, times) -> totals.merge(name, times, Integer::sum));
                     return quiet ? "" : "seed " + seed + " " + counts;
                 },

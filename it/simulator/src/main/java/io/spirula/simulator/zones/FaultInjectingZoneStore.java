@@ -4,11 +4,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.simulator.SimHost;
 import java.time.Duration;
@@ -74,7 +74,7 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
         Table table = store.table(name);
         return new Table() {
             @Override
-            public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+            public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
                 return call(false, () -> table.read(row, cells));
             }
 
@@ -90,7 +90,7 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
             }
 
             @Override
-            public CompletableFuture<Boolean> commit(RowChange change) {
+            public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
                 return call(change.putsValues(), () -> table.commit(change));
             }
 

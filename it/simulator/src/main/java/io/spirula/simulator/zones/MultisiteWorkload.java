@@ -7,10 +7,10 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
@@ -80,18 +80,18 @@ final class MultisiteWorkload {
         return IntStream.range(0, keys).mapToObj(i -> Bytes.of("key" + i)).toList();
     }
 
-    static CompletableFuture<Void> createBuckets(ObjectGateway gateway) {
+    static CompletableFuture<Void> createBuckets(GatewayStorageLayer gateway) {
         return AsyncLoop.each(List.of(VERSIONED, PLAIN, MIXED, FLEETING), name -> create(gateway, name));
     }
 
-    static CompletableFuture<@Nullable Bucket> create(ObjectGateway gateway, String name) {
+    static CompletableFuture<@Nullable Bucket> create(GatewayStorageLayer gateway, String name) {
         Versioning versioning = name.equals(VERSIONED) || name.equals(FLEETING) ? Versioning.ENABLED : Versioning.OFF;
         return gateway.buckets()
                 .create(new Bucket("", name, "", "anna", Instant.EPOCH, versioning, false, Bytes.EMPTY, Map.of()));
     }
 
     /** Sends one random request for a user, a bucket or an object to a gateway. */
-    CompletableFuture<?> act(ObjectGateway gateway) {
+    CompletableFuture<?> act(GatewayStorageLayer gateway) {
         if (random.nextInt(30) == 0) {
             return changeUser(gateway);
         }
@@ -103,7 +103,7 @@ final class MultisiteWorkload {
                         bucket -> (bucket == null ? create(gateway, name) : act(gateway, bucket)).thenApply(x -> true));
     }
 
-    private CompletableFuture<?> changeUser(ObjectGateway gateway) {
+    private CompletableFuture<?> changeUser(GatewayStorageLayer gateway) {
         String id = "user" + random.nextInt(3);
         User changed = new User(id, "Name " + random.nextInt(100))
                 .withKey(new User.AccessKey("key" + random.nextInt(5), "secret", "", true));
@@ -112,7 +112,7 @@ final class MultisiteWorkload {
                 .thenCompose(before -> gateway.users().replace(before, random.nextInt(4) == 0 ? null : changed));
     }
 
-    private CompletableFuture<?> act(ObjectGateway gateway, Bucket bucket) {
+    private CompletableFuture<?> act(GatewayStorageLayer gateway, Bucket bucket) {
         BucketObjects objects = gateway.objects(bucket);
         Bytes key = keys().get(random.nextInt(keys));
         int kind = random.nextInt(100);
@@ -237,7 +237,7 @@ final class MultisiteWorkload {
             return sent.thenCompose(x -> uploads.complete(
                     key,
                     upload,
-                    stored -> new MultipartUploads.CompletedObject(
+                    stored -> new MultipartUploads.ObjectToAssemble(
                             List.copyOf(new TreeMap<>(stored).values()), etag, Map.of()),
                     version -> {}));
         });

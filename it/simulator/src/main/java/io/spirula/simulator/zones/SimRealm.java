@@ -71,7 +71,7 @@ final class SimRealm {
         return requireNonNull(links.get(from.name + to.name));
     }
 
-    private Stream<SimZone.Gateway> gateways() {
+    private Stream<SimZone.GatewayHost> gateways() {
         return zones.stream().flatMap(zone -> zone.gateways.stream());
     }
 
@@ -108,7 +108,7 @@ final class SimRealm {
             Period.Zone member = new Period.Zone(
                     zone.name,
                     zone.name,
-                    zone.gateways.stream().map(SimZone.Gateway::endpoint).toList());
+                    zone.gateways.stream().map(SimZone.GatewayHost::endpoint).toList());
             await(commitPeriod(zone.site(), period -> {
                 Period.ZoneGroup group = period.group(zone.group);
                 return period.with(
@@ -161,10 +161,10 @@ final class SimRealm {
     }
 
     /** Returns the transport of a gateway's current process. */
-    ZoneTransport transport(SimZone.Gateway from) {
+    ZoneTransport transport(SimZone.GatewayHost from) {
         long process = from.host.incarnation();
         return (endpoint, authorization, body, timeout) -> {
-            SimZone.Gateway to = gateways()
+            SimZone.GatewayHost to = gateways()
                     .filter(gateway -> gateway.endpoint().equals(endpoint))
                     .findFirst()
                     .orElseThrow();
@@ -209,7 +209,7 @@ final class SimRealm {
     }
 
     private static CompletableFuture<ZoneTransport.Reply> serve(
-            SimZone.Gateway gateway, String authorization, Bytes body) {
+            SimZone.GatewayHost gateway, String authorization, Bytes body) {
         MultisiteAgent site = gateway.site;
         if (site == null) {
             return completedFuture(new ZoneTransport.Reply(502, Bytes.of("the gateway is down")));

@@ -10,7 +10,7 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -45,7 +45,7 @@ final class SimZone {
             GatewayPools.DATA);
 
     final String name;
-    final List<Gateway> gateways = new ArrayList<>();
+    final List<GatewayHost> gateways = new ArrayList<>();
     final @Nullable SimCluster cluster;
 
     /** The ids of the blobs in the store. */
@@ -67,7 +67,7 @@ final class SimZone {
     private final MemoryStore memory = new MemoryStore();
 
     /** A gateway's host, with the process that runs on it. */
-    final class Gateway implements Clock {
+    final class GatewayHost implements Clock {
         final SimHost host;
         final RandomGenerator random;
 
@@ -75,7 +75,7 @@ final class SimZone {
         @Nullable
         MultisiteAgent site;
 
-        Gateway(int number) {
+        GatewayHost(int number) {
             host = new SimHost(realm.simulation, name + "-" + number);
             random = realm.simulation.newRandom();
         }
@@ -93,8 +93,8 @@ final class SimZone {
             host.restart();
             CompletableFuture<MultisiteAgent> opening = openStore()
                     .thenApply(store -> new FaultInjectingZoneStore(store, SimZone.this, host, random))
-                    .thenCompose(
-                            store -> ObjectGateway.open(store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT))
+                    .thenCompose(store ->
+                            GatewayStorageLayer.open(store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT))
                     .thenCompose(gateway -> MultisiteAgent.open(gateway, host, realm.transport(this), limits));
             realm.simulation.whenDone(opening, (opened, error) -> {
                 if (error != null) {
@@ -142,7 +142,7 @@ final class SimZone {
         this.name = name;
         cluster = onCluster ? new SimCluster(realm.simulation, 3, new TreeMap<>()) : null;
         for (int i = 0; i < gatewayCount; i++) {
-            gateways.add(new Gateway(i));
+            gateways.add(new GatewayHost(i));
         }
     }
 
@@ -155,7 +155,7 @@ final class SimZone {
             var operator = cluster.connect(cluster.operator());
             realm.await(operator.thenCompose(rados -> AsyncLoop.each(creations, rados.async()::monCommand)));
         }
-        gateways.forEach(Gateway::start);
+        gateways.forEach(GatewayHost::start);
         realm.until("the gateways of zone " + name + " run", this::isServing);
     }
 
@@ -179,7 +179,7 @@ final class SimZone {
         return requireNonNull(gateways.getFirst().site, "the gateway runs");
     }
 
-    ObjectGateway gateway() {
+    GatewayStorageLayer gateway() {
         return site().gateway();
     }
 

@@ -27,7 +27,7 @@ public final class SimulateZones {
         Map<String, Integer> totals = new ConcurrentSkipListMap<>();
         SeedRunner.Result result = seeds.run(
                 seed -> {
-                    SortedMap<String, Integer> counts = RealmRun.of(seed, zones, store.equals("cluster"));
+                    SortedMap<String, Integer> counts = MultisiteSimulationRun.of(seed, zones, store.equals("cluster"));
                     counts.forEach((name, times) -> totals.merge(name, times, Integer::sum));
                     return quiet ? "" : "seed " + seed + " " + counts;
                 },

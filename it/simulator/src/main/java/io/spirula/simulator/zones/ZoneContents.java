@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.StorageUsage;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
     static ZoneContents read(SimRealm realm, SimZone zone, MultisiteWorkload clients) {
         ZoneContents contents = new ZoneContents(new ArrayList<>(), new TreeSet<>(), new TreeSet<>());
-        ObjectGateway gateway = zone.gateway();
+        GatewayStorageLayer gateway = zone.gateway();
         int pageEntries = zone.pageEntries;
         zone.pageEntries = Integer.MAX_VALUE;
         for (TableSection section : List.of(TableSection.USER, TableSection.USER_ALIAS, TableSection.OWNED_BUCKET)) {

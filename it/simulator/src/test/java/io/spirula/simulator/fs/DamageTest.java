@@ -10,13 +10,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.ModeAndOwner;
@@ -216,12 +216,12 @@ class DamageTest {
         long rewritten = write("rewritten", 7);
         write("sparse", 7);
         truncate("sparse", 3);
-        FileSize sparse = truncate("sparse", 100);
+        FileSizeAndTruncation sparse = truncate("sparse", 100);
         await(data.writeFull(object(stat("cut").ino(), 0), Bytes.zeros(9)));
         forget();
         truncate("cut", 6);
-        FileSize cut = truncate("cut", 5);
-        FileSize emptied = truncate("emptied", 0);
+        FileSizeAndTruncation cut = truncate("cut", 5);
+        FileSizeAndTruncation emptied = truncate("emptied", 0);
         truncate("rewritten", 0);
         await(data.writeFull(object(rewritten, 0), Bytes.zeros(20)));
         await(data.writeFull(object(grown, 3), Bytes.zeros(1)));
@@ -231,7 +231,11 @@ class DamageTest {
         assertThat(List.of("cut", "emptied", "sparse", "rewritten", "grown"))
                 .map(name -> stat(name).size())
                 .containsExactly(
-                        cut, emptied, sparse, new FileSize(20, 20, 2), FileSize.EMPTY.withBytes((12 << 20) + 1));
+                        cut,
+                        emptied,
+                        sparse,
+                        new FileSizeAndTruncation(20, 20, 2),
+                        FileSizeAndTruncation.EMPTY.withBytes((12 << 20) + 1));
         assertThat(stat("").tree().bytes()).isEqualTo(5 + 100 + 20 + (12 << 20) + 1);
     }
 
@@ -273,7 +277,8 @@ class DamageTest {
         forget();
         await(data.removeXattr(object(lost.getLast(), 0), "parent"));
         lost.forEach(this::lose);
-        CompletableFuture<Outcome> repair = active().tell(Json.object().put("prefix", "data scan"));
+        CompletableFuture<CommandHandlerResult> repair =
+                active().tell(Json.object().put("prefix", "data scan"));
         while (call(MdsOp.GETATTR, new RequestArgs.Getattr(0), "d", "").result() != 0) {
             assertThat(repair).isNotDone();
         }
@@ -432,7 +437,7 @@ class DamageTest {
                 new WriteOperation().removeOmap(List.of(OmapTable.key(ino)))));
     }
 
-    private FileSize truncate(String path, long bytes) {
+    private FileSizeAndTruncation truncate(String path, long bytes) {
         var args = new RequestArgs.Setattr(
                 RequestArgs.Setattr.LENGTH,
                 new ModeAndOwner(0, 0, 0),
@@ -441,7 +446,7 @@ class DamageTest {
                 Instant.EPOCH,
                 bytes,
                 0);
-        FileSize size = target(MdsOp.SETATTR, args, path, "").size();
+        FileSizeAndTruncation size = target(MdsOp.SETATTR, args, path, "").size();
         pass(1);
         return size;
     }
@@ -510,7 +515,7 @@ class DamageTest {
     }
 
     private JsonNode tell(Json command) {
-        Outcome outcome = await(active().tell(command.put("format", "json")));
+        CommandHandlerResult outcome = await(active().tell(command.put("format", "json")));
         assertThat(outcome.result()).as(outcome.text()).isZero();
         try {
             return new ObjectMapper().readTree(outcome.output().utf8());

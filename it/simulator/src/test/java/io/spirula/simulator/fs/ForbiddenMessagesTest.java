@@ -3,7 +3,7 @@ package io.spirula.simulator.fs;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.mon.MonInfo;
@@ -77,7 +77,7 @@ class ForbiddenMessagesTest {
         var host = new SimHost(fs.simulation, "intruder");
         RandomGenerator random = fs.simulation.newRandom();
         var services = List.of(EntityType.MON, EntityType.MGR, EntityType.OSD, EntityType.MDS);
-        var auth = new ClientAuth(
+        var auth = new CephxClientAuthenticator(
                 blueprint.authSettings(ADMIN), ADMIN, blueprint.keyringOf(ADMIN), services, random, host);
         var messenger = new SimMessenger(
                 fs.cluster.network(), host, new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);

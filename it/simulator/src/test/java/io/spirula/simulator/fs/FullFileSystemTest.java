@@ -37,7 +37,7 @@ class FullFileSystemTest {
         target(fs.make(fs.admin, MdsOp.MKNOD, "f", "100666"));
         target(fs.mkdir(fs.admin, "d"));
         SimOsd osd = fs.cluster.osds().getFirst();
-        ObjectStore.Usage usage = osd.store().usage();
+        ObjectStore.DiskSpaceUsage usage = osd.store().usage();
         osd.contents().resize(usage.totalBytes() - usage.availableBytes());
         fs.pass(10);
         assertThat(fs.call(fs.admin, MdsOp.UNLINK, RequestArgs.NONE, "f").result())

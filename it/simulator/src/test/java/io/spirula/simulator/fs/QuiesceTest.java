@@ -9,8 +9,8 @@ import static io.spirula.simulator.fs.Tenants.WRITE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.FileLayout;
@@ -152,7 +152,7 @@ class QuiesceTest {
     void aClientThatKeepsItsCapabilitiesMakesTheSetTimeOut() {
         write(DATA + "/f");
         writer.ignoresRevocations = true;
-        CompletableFuture<Outcome> quiesced = quiesce();
+        CompletableFuture<CommandHandlerResult> quiesced = quiesce();
         pass(1);
         CompletableFuture<ClientReply> change = other.call(MdsOp.MKDIR, MAKE, DATA + "/d/e", "", "");
         pass(8);
@@ -221,7 +221,7 @@ class QuiesceTest {
         call(other, MdsOp.MKDIR, MAKE, DATA + "/e", "");
         assertThat(old.holds(0)).isTrue();
 
-        CompletableFuture<Outcome> released = old.tell(command().put("release", true));
+        CompletableFuture<CommandHandlerResult> released = old.tell(command().put("release", true));
         pass(30);
 
         assertThat(released).isNotDone();
@@ -239,7 +239,7 @@ class QuiesceTest {
         var _ = holderOf(0).tell(inclusion("elsewhere").put("await", false));
         Json listing = Json.object().put("prefix", "quiesce db").put("all", true);
 
-        List<CompletableFuture<Outcome>> answers =
+        List<CompletableFuture<CommandHandlerResult>> answers =
                 Stream.generate(() -> holderOf(0).tell(listing)).limit(100).toList();
         pass(1);
 
@@ -256,7 +256,7 @@ class QuiesceTest {
     }
 
     private void assertHasFailed() {
-        Outcome outcome = release();
+        CommandHandlerResult outcome = release();
         assertThat(outcome.result()).isEqualTo(-Errno.EPERM);
         assertThat(outcome.output().utf8()).contains("FAILED");
     }
@@ -273,11 +273,11 @@ class QuiesceTest {
                 .put("await", true);
     }
 
-    private CompletableFuture<Outcome> quiesce() {
+    private CompletableFuture<CommandHandlerResult> quiesce() {
         return holderOf(0).tell(inclusion(DATA));
     }
 
-    private Outcome release() {
+    private CommandHandlerResult release() {
         return await(holderOf(0).tell(command().put("release", true)));
     }
 

@@ -16,7 +16,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.FileSize;
+import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
@@ -186,7 +186,7 @@ class RareEventsTest {
     @Test
     void aFlushWithoutTheNumberOfTheLastTruncationSetsTheSize() {
         ClientCache.CachedInode file = create(client, "f");
-        file.size = new FileSize(0, 0, 0); // The kernel's client sends these zeros.
+        file.size = new FileSizeAndTruncation(0, 0, 0); // The kernel's client sends these zeros.
 
         flushSize(client, file, 5);
 

@@ -51,7 +51,7 @@ class SessionLimitsTest {
         Bytes data = Bytes.wrap(new byte[100], 99, 1);
         var received = new Payload(sent.type(), sent.version(), 1, 0, 1, 0, sent.front(), Bytes.EMPTY, data);
 
-        ClientRequest request = ClientRequest.TYPE.decoder().apply(new Payload.In(received));
+        ClientRequest request = ClientRequest.TYPE.decoder().apply(new Payload.PayloadDecoder(received));
 
         assertThat(request.data().backingArray()).hasSize(1);
     }

@@ -7,8 +7,8 @@ import static io.spirula.common.message.cephfs.CapBits.FILE_WRITE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.FileLayout;
@@ -343,7 +343,7 @@ class SubtreesTest {
     }
 
     private static RequestArgs lock(int type) {
-        return new RequestArgs.Lock(RequestArgs.Lock.FCNTL, new FileLock(0, 0, 0, 1, 1, type), true);
+        return new RequestArgs.FileLockArgs(RequestArgs.FileLockArgs.FCNTL, new FileLock(0, 0, 0, 1, 1, type), true);
     }
 
     @Test
@@ -427,7 +427,7 @@ class SubtreesTest {
                 .orElseThrow();
     }
 
-    private Outcome tell(int rank, Json command) {
+    private CommandHandlerResult tell(int rank, Json command) {
         return simulation.await(holderOf(rank).tell(command), SimFileSystem.TIMEOUT);
     }
 

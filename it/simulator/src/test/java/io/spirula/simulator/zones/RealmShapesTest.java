@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.ReplicationHooks;
+import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.zone.Period;
@@ -87,13 +87,13 @@ class RealmShapesTest {
         assertThat(counts(realm, PLAIN)).containsExactly(1L, 1L, 0L, 0L);
         assertThat(counts(realm, "remote")).containsExactly(0L, 0L, 2L, 2L);
         assertThat(a.gateway().location(a.bucket("remote")))
-                .isEqualTo(new ReplicationHooks.BucketLocation("far", "http://c-0"));
+                .isEqualTo(new MultisiteCallbacks.BucketLocation("far", "http://c-0"));
 
         realm.await(SimRealm.commitPeriod(c.site(), period -> period.withMasterGroup(period.group("far"))));
         realm.untilCaughtUp();
         assertThat(a.site().membership().period().master()).isEqualTo("c");
         assertThat(realm.await(a.gateway().users().find("anna"))).isNotNull();
-        assertThat(a.gateway().location(plain)).isEqualTo(new ReplicationHooks.BucketLocation("group", null));
+        assertThat(a.gateway().location(plain)).isEqualTo(new MultisiteCallbacks.BucketLocation("group", null));
     }
 
     @Test

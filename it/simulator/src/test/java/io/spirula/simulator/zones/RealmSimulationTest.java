@@ -11,22 +11,22 @@ class RealmSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 65, 566, 3200692})
     void twoZonesConverge(long seed) {
-        assertThat(RealmRun.of(seed, 2, false)).containsKey("requests");
+        assertThat(MultisiteSimulationRun.of(seed, 2, false)).containsKey("requests");
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 25})
     void threeZonesConverge(long seed) {
-        assertThat(RealmRun.of(seed, 3, false)).containsKey("requests");
+        assertThat(MultisiteSimulationRun.of(seed, 3, false)).containsKey("requests");
     }
 
     @Test
     void twoClustersConverge() {
-        assertThat(RealmRun.of(2, 2, true)).containsKey("requests");
+        assertThat(MultisiteSimulationRun.of(2, 2, true)).containsKey("requests");
     }
 
     @Test
     void aSeedIsTheSameRunEachTime() {
-        assertThat(RealmRun.of(4, 2, false)).isEqualTo(RealmRun.of(4, 2, false));
+        assertThat(MultisiteSimulationRun.of(4, 2, false)).isEqualTo(MultisiteSimulationRun.of(4, 2, false));
     }
 }

@@ -12,7 +12,7 @@ import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
@@ -20,10 +20,10 @@ import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.sync.MultisiteAgent;
@@ -77,7 +77,7 @@ class ReplicationTest {
         realm.links.values().forEach(link -> link.isCut = isCut);
     }
 
-    private static SyncStatus.Peer peer(SimZone zone) {
+    private static SyncStatus.PeerZoneSyncStatus peer(SimZone zone) {
         return requireNonNull(zone.site().status()).peers().getFirst();
     }
 
@@ -173,8 +173,9 @@ class ReplicationTest {
         put(a, PLAIN, "gone", 0);
         put(a, PLAIN, "whole", 10);
         Table table = a.gateway().store().table(a.bucket(PLAIN).table());
-        realm.await(table.commit(
-                new RowChange(Bytes.of("gone")).remove(BucketIndexEntry.CELL).add("objects", -1)));
+        realm.await(table.commit(new RowCompareAndSet(Bytes.of("gone"))
+                .remove(BucketIndexEntry.CELL)
+                .add("objects", -1)));
         assertThat(realm.await(a.site().audit().waiting(a.bucket(PLAIN), Bytes.of("g"), 10)))
                 .extracting(mark -> mark.key().utf8())
                 .containsExactly("gone");
@@ -309,10 +310,11 @@ class ReplicationTest {
         Table table = b.gateway().store().table(b.bucket(PLAIN).table());
         put(a, PLAIN, "key", 0);
         assertEqualZones();
-        realm.await(table.commit(
-                new RowChange(Bytes.of("key")).remove(BucketIndexEntry.CELL).add("objects", -1)));
+        realm.await(table.commit(new RowCompareAndSet(Bytes.of("key"))
+                .remove(BucketIndexEntry.CELL)
+                .add("objects", -1)));
         assertThat(realm.await(b.site().audit().verify(b.bucket(PLAIN), "a")).listed())
-                .extracting(SyncVerifier.Difference::here)
+                .extracting(SyncVerifier.MissingVersion::here)
                 .containsExactly(true);
         pass(70);
         assertThat(realm.await(b.site().audit().verify(b.bucket(PLAIN), "a")).differences())
@@ -329,8 +331,8 @@ class ReplicationTest {
         Table table = a.gateway().store().table(a.bucket(VERSIONED).table());
         realm.await(ScanPosition.start(TableSection.PENDING).scan(table, 10))
                 .entries()
-                .forEach(mark -> realm.await(table.commit(
-                        new RowChange(mark.row()).remove(new TableCell(TableSection.PENDING, mark.column())))));
+                .forEach(mark -> realm.await(table.commit(new RowCompareAndSet(mark.row())
+                        .remove(new CellAddress(TableSection.PENDING, mark.column())))));
         realm.await(a.objects(VERSIONED).delete(Bytes.of("key"), newer.id(), "anna", version -> {}));
         pass(5);
         assertThat(realm.await(ScanPosition.start(TableSection.PENDING).scan(table, 10))
@@ -372,8 +374,8 @@ class ReplicationTest {
     @Test
     void aGatewayFollowsAnAdministratorsPeriodAtOnce() {
         cut(true);
-        SimZone.Gateway host = b.gateways.getFirst();
-        MultisiteAgent command = realm.await(ObjectGateway.open(
+        SimZone.GatewayHost host = b.gateways.getFirst();
+        MultisiteAgent command = realm.await(GatewayStorageLayer.open(
                         b.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
                 .thenCompose(
                         gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
@@ -60,9 +60,9 @@ class SyncProgressTest {
     @Test
     void theLogIsReadAlthoughNewChangesFailAllTheTime() {
         realm.link(a, b).maxBodyBytes = 1 << 20;
-        SimZone.Gateway host = a.gateways.getFirst();
+        SimZone.GatewayHost host = a.gateways.getFirst();
         // An administrator's command sends nothing itself, so only the log has its change.
-        MultisiteAgent command = realm.await(ObjectGateway.open(
+        MultisiteAgent command = realm.await(GatewayStorageLayer.open(
                         a.gateway().store(), host, host.random, Duration.ofHours(1), EncryptionSettings.DEFAULT)
                 .thenCompose(
                         gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
@@ -171,8 +171,8 @@ class SyncProgressTest {
         assertThat(realm.await(SimRealm.commit(b.site(), group -> group.withMaster("again")))
                         .master())
                 .isEqualTo("again");
-        assertThat(realm.await(b.gateway().settings().list(ObjectGateway.ENCRYPTION, "", 1)))
-                .isEqualTo(realm.await(a.gateway().settings().list(ObjectGateway.ENCRYPTION, "", 1)));
+        assertThat(realm.await(b.gateway().settings().list(GatewayStorageLayer.ENCRYPTION, "", 1)))
+                .isEqualTo(realm.await(a.gateway().settings().list(GatewayStorageLayer.ENCRYPTION, "", 1)));
     }
 
     /** A master that has been restored from a backup may commit an epoch for the second time. */

@@ -8,8 +8,8 @@ import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NewObjectMetadata;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
@@ -53,7 +53,7 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
                 RadosStore store = RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT)
                         .get()) {
             var encryption = new EncryptionSettings(false, ConfiguredKmsKeys.parse(""));
-            ObjectGateway gateway = ObjectGateway.open(
+            GatewayStorageLayer gateway = GatewayStorageLayer.open(
                             store, reactor.clock(), new SecureRandom(), Duration.ofMinutes(5), encryption)
                     .get();
             User owner = new User("owner", "Owner");

@@ -9,14 +9,14 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.AllowedNotificationEndpoints;
 import io.spirula.rgw.daemon.GatewayServer;
 import io.spirula.rgw.daemon.GatewaySettings;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.s3.S3ServiceOptions;
-import io.spirula.rgw.s3.TrustedProxy;
+import io.spirula.rgw.s3.TrustedProxyHeaders;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.file.FileStore;
@@ -62,18 +62,18 @@ public final class S3TestsGateway {
                         Duration.ofSeconds(1),
                         "admin",
                         UserAdmin.UserDefaults.NONE,
-                        TrustedProxy.NONE,
+                        TrustedProxyHeaders.NONE,
                         GatewayApi.ALL),
                 SyncLimits.DEFAULT,
                 true,
                 AllowedNotificationEndpoints.ALL,
                 true,
                 true,
-                ObjectGateway.MAX_PUT_BYTES,
+                GatewayStorageLayer.MAX_PUT_BYTES,
                 null);
         GatewayServer gateway =
                 GatewayServer.open(reactor, store(reactor, args), settings).join();
-        ObjectGateway objects = gateway.objects();
+        GatewayStorageLayer objects = gateway.objects();
         describe("s3 main", add(objects, user("main")));
         describe("s3 alt", add(objects, user("alt")));
         describe("s3 tenant", add(objects, user("testx$tenant")));
@@ -116,7 +116,7 @@ public final class S3TestsGateway {
         return capable;
     }
 
-    private static User add(ObjectGateway objects, User user) {
+    private static User add(GatewayStorageLayer objects, User user) {
         if (!objects.users().replace(null, user).join()) {
             throw new IllegalStateException("the user " + user.id() + " exists");
         }
@@ -124,7 +124,7 @@ public final class S3TestsGateway {
     }
 
     /** Adds an account with its root user. The suite knows the user's keys, and the account's id and address. */
-    private static void addAccount(ObjectGateway objects, String section, String id) {
+    private static void addAccount(GatewayStorageLayer objects, String section, String id) {
         User root = user(section.replace(" ", ""));
         User account = new AccountRegistry(objects)
                 .create(id, "", "account" + id, id.toLowerCase(Locale.ROOT) + "@example.com")

@@ -74,8 +74,8 @@ public final class CephxTargets {
         MonAuthServer mon =
                 new MonAuthServer(AuthSettings.defaults(EntityType.MON), keys, () -> 4100, () -> false, random);
         AuthSettings settings = AuthSettings.defaults(EntityType.OSD);
-        ClientAuth client = new ClientAuth(
-                settings, OSD, Keyring.of(OSD, key), ClientAuth.CLIENT_SERVICES, random, reactor.clock());
+        CephxClientAuthenticator client = new CephxClientAuthenticator(
+                settings, OSD, Keyring.of(OSD, key), CephxClientAuthenticator.CLIENT_SERVICES, random, reactor.clock());
         AuthenticatedPeer peer = connect(client, mon, wire);
         if (peer == null || connect(client, mon, wire) == null) {
             return false;
@@ -89,14 +89,14 @@ public final class CephxTargets {
     }
 
     private static @Nullable AuthenticatedPeer connect(
-            ClientAuth client, AuthServer server, UnaryOperator<Bytes> wire) {
-        AuthClient.Exchange here = client.begin(server.settings().self());
-        AuthServer.Exchange there = server.begin(EntityType.OSD);
+            CephxClientAuthenticator client, AuthServer server, UnaryOperator<Bytes> wire) {
+        AuthClient.ClientAuthHandshake here = client.begin(server.settings().self());
+        AuthServer.ServerAuthHandshake there = server.begin(EntityType.OSD);
         AuthServer.Reply reply = there.request(
                 AuthMethod.CEPHX,
                 ConnectionMode.SECURE,
                 wire.apply(here.request().payload()));
-        if (reply instanceof AuthServer.Reply.More more) {
+        if (reply instanceof AuthServer.Reply.NeedsMoreData more) {
             reply = there.more(wire.apply(here.replyMore(wire.apply(more.payload()))));
         }
         if (!(reply instanceof AuthServer.Reply.Done done)) {

@@ -145,7 +145,7 @@ public final class MessengerTargets {
 
     /** A transport with one link, which supplies the input and discards the output. */
     private record Wire(Decoder in, List<Transport.Acceptor> ends)
-            implements Transport, Transport.Link, Transport.ByteSource {
+            implements Transport, Transport.ByteStreamConnection, Transport.ByteSource {
         @Override
         public void connect(EntityAddr target, LinkHandler handler) {
             ends.add(() -> handler);

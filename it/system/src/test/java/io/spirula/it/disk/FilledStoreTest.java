@@ -15,7 +15,7 @@ import io.spirula.osd.store.OmapPairs;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ class FilledStoreTest {
         disk = SmallDisk.mount(temp, Files.createDirectories(temp.resolve("osd")), 360);
         reactor = NettyReactor.start("store");
         directory = disk.directory().resolve("store");
-        RocksStore.create(directory);
+        RocksExtentStoreFactory.create(directory);
     }
 
     @AfterEach
@@ -57,8 +57,8 @@ class FilledStoreTest {
 
     /** The store, whose methods run on its reactor. */
     private final class OpenStore implements AutoCloseable {
-        final ObjectStore store =
-                ask(() -> RocksStore.open(directory, StoreOptions.DEFAULT, reactor, failure::completeExceptionally));
+        final ObjectStore store = ask(() ->
+                RocksExtentStoreFactory.open(directory, StoreOptions.DEFAULT, reactor, failure::completeExceptionally));
 
         void commit(Transaction transaction) {
             CompletableFuture<Void> durable = new CompletableFuture<>();
@@ -123,7 +123,7 @@ class FilledStoreTest {
         writeOmap(400, 100_000);
         disk.fill();
 
-        assertThatThrownBy(() -> RocksStore.repair(directory, _ -> {}))
+        assertThatThrownBy(() -> RocksExtentStoreFactory.repair(directory, _ -> {}))
                 .isInstanceOfSatisfying(
                         StoreException.class, e -> assertThat(e.kind()).isEqualTo(StoreException.Kind.NO_SPACE));
         try (OpenStore opened = new OpenStore()) {
@@ -131,7 +131,8 @@ class FilledStoreTest {
         }
         disk.makeRoom();
 
-        assertThat(RocksStore.repair(directory, _ -> {}).problems()).isZero();
+        assertThat(RocksExtentStoreFactory.repair(directory, _ -> {}).problems())
+                .isZero();
         try (OpenStore opened = new OpenStore()) {
             assertThat(opened.pairs()).isEqualTo(400);
         }

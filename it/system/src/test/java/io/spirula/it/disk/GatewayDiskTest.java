@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.stream.FutureFailures;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * mount a small file system.
  */
 class GatewayDiskTest {
-    private static final TableCell CELL = new TableCell(TableSection.CURRENT);
+    private static final CellAddress CELL = new CellAddress(TableSection.CURRENT);
     private static final Bytes PIECE = Bytes.zeros(BlobStore.PIECE_BYTES);
 
     @TempDir
@@ -69,8 +69,8 @@ class GatewayDiskTest {
         }
     }
 
-    private static RowChange put(int number) {
-        return new RowChange(Bytes.of("row" + number))
+    private static RowCompareAndSet put(int number) {
+        return new RowCompareAndSet(Bytes.of("row" + number))
                 .put(CELL, Bytes.of("value"))
                 .add("objects", 1);
     }
@@ -91,7 +91,7 @@ class GatewayDiskTest {
                         .isEqualTo(Bytes.of("data " + i));
             }
             assertThatThrownBy(() -> get(after.blobs("STANDARD").read("blob4", 0, 0, 100)))
-                    .isInstanceOf(StoreException.Missing.class);
+                    .isInstanceOf(StoreException.TableOrBlobNotFound.class);
         }
     }
 
@@ -113,7 +113,8 @@ class GatewayDiskTest {
                 .isInstanceOf(StoreException.Full.class);
 
         assertThat(get(blobs.read("blob", written - 1, 0, PIECE.size()))).isEqualTo(PIECE);
-        assertThat(get(table.commit(new RowChange(Bytes.of("row0")).remove(CELL).add("objects", -1))))
+        assertThat(get(table.commit(
+                        new RowCompareAndSet(Bytes.of("row0")).remove(CELL).add("objects", -1))))
                 .isTrue();
         get(blobs.remove("blob", written));
 

@@ -2,14 +2,14 @@ package io.spirula.it.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.osd.daemon.OsdMain;
-import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import io.spirula.tools.launch.MonCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,12 +33,12 @@ class MkfsPowerCutTest {
         Path conf = configure(temp, data);
         try (SmallDisk disk = SmallDisk.mount(temp, data, 256)) {
             Files.createDirectories(data.resolve("mon"));
-            assertThat(MonCommand.run(List.of("--mkfs", "-i", "a", "-c", conf.toString()), DaemonLog.NONE))
+            assertThat(MonCommand.run(List.of("--mkfs", "-i", "a", "-c", conf.toString()), DaemonLogControl.NONE))
                     .isZero();
             try (SmallDisk cut = disk.afterPowerCut(Files.createDirectories(after.resolve("mon")))) {
                 RocksKeyValueStore.open(cut.directory().resolve("mon/store.db")).close();
             }
-            assertThat(OsdMain.run(List.of("--mkfs", "-i", "0", "-c", conf.toString()), DaemonLog.NONE))
+            assertThat(OsdMain.run(List.of("--mkfs", "-i", "0", "-c", conf.toString()), DaemonLogControl.NONE))
                     .isZero();
             try (SmallDisk cut = disk.afterPowerCut(Files.createDirectories(after.resolve("osd")))) {
                 Path osd = cut.directory().resolve("osd");
@@ -46,7 +46,8 @@ class MkfsPowerCutTest {
                     assertThat(osd.resolve(file))
                             .hasSameTextualContentAs(data.resolve("osd").resolve(file));
                 }
-                assertThat(RocksStore.check(osd.resolve("store"), problem -> {}).problems())
+                assertThat(RocksExtentStoreFactory.check(osd.resolve("store"), problem -> {})
+                                .problems())
                         .isZero();
             }
         }

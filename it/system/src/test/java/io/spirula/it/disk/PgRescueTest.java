@@ -15,11 +15,11 @@ import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
-import io.spirula.osd.store.extent.StoreCheck;
-import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.osd.store.extent.StoreFsck;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import io.spirula.tools.ceph.CephCommand;
 import io.spirula.tools.objectstore.ObjectstoreTool;
-import io.spirula.tools.vstart.Directories;
+import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -233,7 +233,7 @@ class PgRescueTest {
         cluster.vstart("stop", "osd." + other);
         ceph("osd down " + other);
         ceph("osd destroy " + other + " --yes-i-really-mean-it");
-        Directories.delete(directory(other).resolve("store"));
+        DirectoryTreeDeleter.delete(directory(other).resolve("store"));
         cluster.shell()
                 .run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", "" + other, "--mkfs")
                 .ok();
@@ -256,7 +256,7 @@ class PgRescueTest {
 
         load(osd).ok();
 
-        StoreCheck.Result checked = RocksStore.check(directory(osd).resolve("store"), _ -> {});
+        StoreFsck.Result checked = RocksExtentStoreFactory.check(directory(osd).resolve("store"), _ -> {});
         assertThat(checked.problems()).isZero();
         assertThat(checked.bytes()).isLessThan(text.length);
         cluster.vstart("start", "osd." + osd);

@@ -1,7 +1,7 @@
 package io.spirula.it.fuzz;
 
 import io.spirula.common.admin.http.HttpServer;
-import io.spirula.common.admin.http.MetricsScrape;
+import io.spirula.common.admin.http.PrometheusScrapeHandler;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
 import java.io.IOException;
@@ -28,7 +28,7 @@ final class HttpServerTarget {
             HttpServer server = HttpServer.listen(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     null,
-                    request -> MetricsScrape.answer(request, PrometheusTextWriter::new));
+                    request -> PrometheusScrapeHandler.answer(request, PrometheusTextWriter::new));
             return new FuzzTarget(List.of(), seeds, input -> send(server.address(), input), server::close);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,7 +1,7 @@
 package io.spirula.it.fuzz;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -101,7 +101,8 @@ final class MessageTargets {
                 {"prefix": "set", "pool": "a", "size": 3, "ratio": 5.0e-1, "sure": true, "pgid": "1.f", "mode": "on",
                  "caps": ["mon", "allow r"], "format": "json"}""";
         return FuzzTarget.ofText(List.of(CommandException.class), List.of(seed), text -> {
-            CommandCall call = CommandCall.parse(List.of(text), Bytes.EMPTY, CommandCall.Caller.NOBODY)
+            CommandInvocation call = CommandInvocation.parse(
+                            List.of(text), Bytes.EMPTY, CommandInvocation.Caller.NOBODY)
                     .limitedTo(spec);
             return !call.hasUnprintableArgument() && call.mismatch(spec) == null;
         });

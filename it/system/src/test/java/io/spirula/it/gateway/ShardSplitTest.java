@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.librados.Rados;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.testing.InProcessCluster;
@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 class ShardSplitTest {
     private static final String TABLE = "bucket.split";
     private static final int PARALLEL = 16;
-    private static final TableCell CURRENT = new TableCell(TableSection.CURRENT);
-    private static final TableCell BODY = new TableCell(TableSection.BODY);
+    private static final CellAddress CURRENT = new CellAddress(TableSection.CURRENT);
+    private static final CellAddress BODY = new CellAddress(TableSection.BODY);
     private static final RadosStoreSettings SMALL_SHARDS =
             RadosStoreSettings.DEFAULT.withShardBytes(100 << 10).withTakeover(Duration.ofMillis(100));
 
@@ -58,7 +58,7 @@ class ShardSplitTest {
         void create() throws Exception {
             Bytes row = Bytes.of("photos/" + Long.toHexString(random.nextLong()) + ".jpg");
             assertThat(slots.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
-            RowChange change = new RowChange(row)
+            RowCompareAndSet change = new RowCompareAndSet(row)
                     .expect(CURRENT, null)
                     .put(CURRENT, row)
                     .put(BODY, Bytes.zeros(random.nextInt(300)))
@@ -76,7 +76,7 @@ class ShardSplitTest {
 
         void remove(Bytes row) throws Exception {
             assertThat(slots.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
-            RowChange change = new RowChange(row)
+            RowCompareAndSet change = new RowCompareAndSet(row)
                     .expect(CURRENT, row)
                     .remove(CURRENT)
                     .remove(BODY)

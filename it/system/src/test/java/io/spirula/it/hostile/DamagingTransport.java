@@ -30,7 +30,7 @@ final class DamagingTransport implements Transport {
         long at = damaging ? random.nextInt(WITHIN_BYTES) : Long.MAX_VALUE;
         sound.connect(target, new LinkHandler() {
             @Override
-            public void connected(Link link) {
+            public void connected(ByteStreamConnection link) {
                 handler.connected(new DamagedLink(link, at, 1 << random.nextInt(8)));
             }
 
@@ -61,13 +61,13 @@ final class DamagingTransport implements Transport {
         sound.close();
     }
 
-    private static final class DamagedLink implements Link {
-        private final Link link;
+    private static final class DamagedLink implements ByteStreamConnection {
+        private final ByteStreamConnection link;
         private final long at;
         private final int bit;
         private long written;
 
-        DamagedLink(Link link, long at, int bit) {
+        DamagedLink(ByteStreamConnection link, long at, int bit) {
             this.link = link;
             this.at = at;
             this.bit = bit;

@@ -2,7 +2,7 @@ package io.spirula.it.hostile;
 
 import io.spirula.common.auth.AuthMethod;
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
@@ -50,8 +50,8 @@ final class MaliciousClient implements AutoCloseable, Dispatcher {
                 .withModes(crc, crc, crc)
                 .withMonModes(crc, crc, crc);
         assert settings.clientMethods().contains(AuthMethod.CEPHX);
-        ClientAuth auth =
-                new ClientAuth(settings, name, keyring, ClientAuth.CLIENT_SERVICES, random, NettyReactor.SYSTEM_CLOCK);
+        CephxClientAuthenticator auth = new CephxClientAuthenticator(
+                settings, name, keyring, CephxClientAuthenticator.CLIENT_SERVICES, random, NettyReactor.SYSTEM_CLOCK);
         transport = new DamagingTransport(new NettyTransport(reactor, options), random);
         messenger = new AsyncMessenger(
                 reactor,

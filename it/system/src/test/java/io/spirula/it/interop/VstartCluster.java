@@ -1,7 +1,7 @@
 package io.spirula.it.interop;
 
 import io.spirula.testing.FreePorts;
-import io.spirula.tools.vstart.Directories;
+import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +108,7 @@ public final class VstartCluster implements AutoCloseable {
         }
         try {
             if (!Files.exists(directory.resolve("ceph.conf"))) {
-                Directories.delete(directory);
+                DirectoryTreeDeleter.delete(directory);
                 Files.delete(directory.getParent());
             }
         } catch (IOException e) {

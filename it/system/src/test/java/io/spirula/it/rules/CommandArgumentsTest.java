@@ -3,7 +3,7 @@ package io.spirula.it.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.IgnoredArguments;
+import io.spirula.common.command.IgnoredCommandArguments;
 import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mon.daemon.MonDaemon;
 import java.io.IOException;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  */
 class CommandArgumentsTest {
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
-    private static final String CALL = "command/CommandCall;";
+    private static final String CALL = "command/CommandInvocation;";
 
     /** Stands for a variable part in the constant of a concatenation. */
     private static final String VARIABLE = "\1";
@@ -76,7 +76,7 @@ class CommandArgumentsTest {
             if (parts.length == 2
                     && !file.endsWith("package-info.java")
                     && !parts[1].contains("/tools/ceph/")
-                    && Files.readString(file).matches("(?s).*Command(Call|Table|Catalog|Runner)\\b.*")) {
+                    && Files.readString(file).matches("(?s).*Command(Invocation|Table|Catalog|Runner)\\b.*")) {
                 load(parts[1].replace(".java", ""));
             }
         }
@@ -168,7 +168,7 @@ class CommandArgumentsTest {
                 .filter(a -> !a.required()
                         || !a.attributes().getOrDefault("strings", "").matches("[^|]+")) // Else a fixed word.
                 .map(argument -> argument.name())
-                .filter(name -> !IgnoredArguments.isListed(spec.prefix(), name)
+                .filter(name -> !IgnoredCommandArguments.isListed(spec.prefix(), name)
                         && !spec.prefix().matches(FIXED_ANSWER))
 
                 // A confirmation that is not needed has its effect: the command runs.
@@ -231,7 +231,8 @@ class CommandArgumentsTest {
                                             Stream.ofNullable(a.attributes().get("strings")))
                                     .flatMap(Pattern.compile("\\|")::splitAsStream))
                             .isNotEmpty()
-                            .allMatch(name -> name.matches(honored) != IgnoredArguments.isListed(spec.prefix(), name));
+                            .allMatch(name ->
+                                    name.matches(honored) != IgnoredCommandArguments.isListed(spec.prefix(), name));
                 });
     }
 

@@ -34,7 +34,7 @@ public record TypedCommand(String json, boolean forManager, boolean changes) {
     private static TypedCommand of(List<CommandSignature> signatures, List<String> words) {
         ByteArrayOutputStream complaints = new ByteArrayOutputStream();
         PrintStream err = new PrintStream(complaints, true, StandardCharsets.UTF_8);
-        CommandSearch.MatchedCommand found = new CommandSearch(signatures, err).find(words);
+        TypedCommandResolver.MatchedCommand found = new TypedCommandResolver(signatures, err).find(words);
         if (found == null) {
             throw new IllegalArgumentException(complaints.toString(StandardCharsets.UTF_8));
         }

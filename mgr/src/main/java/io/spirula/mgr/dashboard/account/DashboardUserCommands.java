@@ -4,9 +4,9 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
@@ -43,32 +43,32 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
                 "dashboard ac-user-set-info", c -> change(account(c).withInfo(c.string("name"), c.string("email"))));
     }
 
-    private DashboardUser account(CommandCall call) {
+    private DashboardUser account(CommandInvocation call) {
         return orMissing(
                 accounts.find(call.string("username")),
-                "User '" + CommandCall.shown(call.string("username")) + "' does not exist");
+                "User '" + CommandInvocation.shown(call.string("username")) + "' does not exist");
     }
 
     /**
      * Returns a command result with the value as one line of JSON. Like Ceph's dashboard module, ignores the requested
      * output format.
      */
-    private static Outcome output(Object value) {
-        return Outcome.output(Json.render(value, "json"));
+    private static CommandHandlerResult output(Object value) {
+        return CommandHandlerResult.output(Json.render(value, "json"));
     }
 
-    private Outcome change(DashboardUser account) {
+    private CommandHandlerResult change(DashboardUser account) {
         accounts.put(account);
-        return Outcome.committed("", Json.render(account.json(), "json"));
+        return CommandHandlerResult.committed("", Json.render(account.json(), "json"));
     }
 
-    private static String input(CommandCall call) {
+    private static String input(CommandInvocation call) {
         String text = call.input().utf8().strip();
         invalidIf(text.isEmpty(), "Please specify the file containing the password/secret with \"-i\" option.");
         return text;
     }
 
-    private static String password(CommandCall call) {
+    private static String password(CommandInvocation call) {
         String password = input(call);
         String user = call.string("username").toLowerCase(Locale.ROOT);
         boolean weak = password.length() < MIN_PASSWORD
@@ -81,22 +81,22 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
         return password;
     }
 
-    private static List<String> roleNames(CommandCall call) {
+    private static List<String> roleNames(CommandInvocation call) {
         List<String> names = call.strings("roles");
         names.forEach(Role::named);
         return names;
     }
 
-    private Outcome setCredentials(CommandCall call) {
+    private CommandHandlerResult setCredentials(CommandInvocation call) {
         String username = username(call);
         DashboardUser known = accounts.find(username);
         DashboardUser account =
                 known == null ? created(call, username, "", List.of(Role.ADMINISTRATOR.toString())) : known;
         accounts.put(account.withPassword(accounts.hash(input(call)), clock.now()));
-        return Outcome.committed("Username and password updated");
+        return CommandHandlerResult.committed("Username and password updated");
     }
 
-    private static String username(CommandCall call) {
+    private static String username(CommandInvocation call) {
         String username = call.string("username");
         invalidIf(
                 username.isBlank() || username.length() > DashboardUser.MAX_NAME || call.hasUnprintableArgument(),
@@ -104,7 +104,7 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
         return username;
     }
 
-    private DashboardUser created(CommandCall call, String username, String hash, List<String> roles) {
+    private DashboardUser created(CommandInvocation call, String username, String hash, List<String> roles) {
         return new DashboardUser(
                 username,
                 hash,
@@ -117,7 +117,7 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
                 call.flag("pwd_update_required"));
     }
 
-    private Outcome create(CommandCall call) {
+    private CommandHandlerResult create(CommandInvocation call) {
         String username = username(call);
         String role = call.string("rolename");
         if (!role.isEmpty()) {
@@ -125,7 +125,7 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
         }
         String password = password(call);
         if (accounts.find(username) != null) {
-            return Outcome.output("User '" + username + "' already exists");
+            return CommandHandlerResult.output("User '" + username + "' already exists");
         }
         DashboardUser plain = created(call, username, "", role.isEmpty() ? List.of() : List.of(role));
         invalidIf(
@@ -133,13 +133,14 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
         return change(created(call, username, accounts.hash(password), plain.roles()));
     }
 
-    private Outcome delete(CommandCall call) {
+    private CommandHandlerResult delete(CommandInvocation call) {
         String username = account(call).username();
         accounts.remove(username);
-        return Outcome.committed("", io.spirula.common.encoding.Bytes.of("User '" + username + "' deleted"));
+        return CommandHandlerResult.committed(
+                "", io.spirula.common.encoding.Bytes.of("User '" + username + "' deleted"));
     }
 
-    private Outcome removeRoles(CommandCall call) {
+    private CommandHandlerResult removeRoles(CommandInvocation call) {
         DashboardUser account = account(call);
         List<String> rest = new ArrayList<>(account.roles());
         for (String role : roleNames(call)) {
@@ -151,20 +152,20 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
         return change(account.withRoles(rest, clock.now()));
     }
 
-    private Outcome setHash(CommandCall call) {
+    private CommandHandlerResult setHash(CommandInvocation call) {
         String hash = input(call);
         invalidIf(!Bcrypt.isHash(hash), "Invalid password hash");
         return change(account(call).withPassword(hash, clock.now()));
     }
 
-    private Outcome show(CommandCall call) {
+    private CommandHandlerResult show(CommandInvocation call) {
         return output(
                 call.string("username").isEmpty()
                         ? List.copyOf(accounts.all().keySet())
                         : account(call).json());
     }
 
-    private static Outcome roles(CommandCall call) {
+    private static CommandHandlerResult roles(CommandInvocation call) {
         String name = call.string("rolename");
         if (name.isEmpty()) {
             return output(Arrays.stream(Role.values()).map(Role::toString).toList());

@@ -14,9 +14,9 @@ public final class FailedLoginLimiter {
     private static final int MAX_KEPT = 10_000;
     public static final Duration WAIT = Duration.ofMinutes(5);
 
-    private record Failures(int count, Instant last) {}
+    private record FailedLoginCount(int count, Instant last) {}
 
-    private final Map<String, Failures> byAttempt = new LinkedHashMap<>();
+    private final Map<String, FailedLoginCount> byAttempt = new LinkedHashMap<>();
     private final int failuresMax;
 
     public FailedLoginLimiter(int failuresMax) {
@@ -30,14 +30,14 @@ public final class FailedLoginLimiter {
      */
     public synchronized boolean permits(String attempt, Instant now) {
         byAttempt.values().removeIf(f -> !f.last.plus(WAIT).isAfter(now));
-        Failures failures = byAttempt.get(attempt);
+        FailedLoginCount failures = byAttempt.get(attempt);
         return failures == null || failures.count < failuresMax;
     }
 
     /** Records a failed login. */
     public synchronized void failed(String attempt, Instant now) {
-        Failures before = byAttempt.remove(attempt);
-        byAttempt.put(attempt, new Failures(before == null ? 1 : before.count + 1, now));
+        FailedLoginCount before = byAttempt.remove(attempt);
+        byAttempt.put(attempt, new FailedLoginCount(before == null ? 1 : before.count + 1, now));
         if (byAttempt.size() > MAX_KEPT) {
             byAttempt.remove(byAttempt.keySet().iterator().next());
         }

@@ -2,10 +2,11 @@ package io.spirula.mgr.dashboard.account;
 
 import static io.spirula.common.control.CommandPreconditions.orMissing;
 
-import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.CommandOutputFormats;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,7 @@ public enum Role {
         return Json.object()
                 .put("name", title)
                 .put("description", description)
-                .put("scopes_permissions", CommandOutputs.object(permissions()));
+                .put("scopes_permissions", CommandOutputFormats.object(permissions()));
     }
 
     /**
@@ -115,7 +116,7 @@ public enum Role {
      * @throws CommandException with ENOENT if there is none
      */
     public static Role named(String name) {
-        return orMissing(find(name), "Role '" + CommandCall.shown(name) + "' does not exist");
+        return orMissing(find(name), "Role '" + CommandInvocation.shown(name) + "' does not exist");
     }
 
     @Override

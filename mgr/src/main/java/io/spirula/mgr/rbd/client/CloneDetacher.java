@@ -50,7 +50,7 @@ final class CloneDetacher {
             RadosCalls.ifExists(() -> child.pool().change("rbd_children", "remove_child", entry));
             return;
         }
-        RbdPool pool = child.pool().other(link.pool(), link.namespace());
+        RbdPoolNamespace pool = child.pool().other(link.pool(), link.namespace());
         if (pool == null) {
             return;
         }
@@ -98,7 +98,7 @@ final class CloneDetacher {
      * Removes an rbd snapshot that has no clones, and releases its self-managed snapshot id in the pool {@code data}.
      * The caller must hold the image's exclusive lock if the image's features require it.
      */
-    void removeSnapshot(RbdImage image, RbdPool data, long snapshot) {
+    void removeSnapshot(RbdImage image, RbdPoolNamespace data, long snapshot) {
         List<Long> others = Stream.concat(image.snapshotIds().stream(), Stream.of(RbdImage.HEAD))
                 .filter(id -> id != snapshot)
                 .toList();
@@ -119,7 +119,7 @@ final class CloneDetacher {
      * head. If either object map cannot be loaded, marks the next one as invalid instead.
      */
     private static void mergeObjectMap(RbdImage image, long snapshot, long next) {
-        RbdPool pool = image.pool();
+        RbdPoolNamespace pool = image.pool();
         if (!image.hasObject(image.objectMap(snapshot))) {
             return; // An earlier attempt has merged the object map.
         }

@@ -110,7 +110,7 @@ record ImageExclusiveLock(RbdImage image, Watch watch) implements AutoCloseable 
     @Override
     public void close() {
         try (watch) {
-            RbdPool pool = image.pool();
+            RbdPoolNamespace pool = image.pool();
             if (image.exists()) {
                 pool.io().unlock(Bytes.of(image.header()), NAME, COOKIE + watch.cookie());
                 image.notifyWatchers(

@@ -57,7 +57,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
 
     /** Removes the data of an image that has no snapshots. The caller holds the image's lock, if it has one. */
     void removeData(RbdImage image, DoubleConsumer progress) {
-        RbdPool data = image.dataPool();
+        RbdPoolNamespace data = image.dataPool();
         if (data == null) {
             return;
         }
@@ -83,7 +83,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
      * Returns the numbers of the image's data objects that may exist. Uses the object map if it is valid. Otherwise
      * returns all possible numbers, or lists the pool if that is cheaper.
      */
-    private Supplier<LongStream> candidates(RbdImage image, RbdPool data, String prefix) {
+    private Supplier<LongStream> candidates(RbdImage image, RbdPoolNamespace data, String prefix) {
         long count = objectCount(image);
         Bytes states = objectStates(image, count);
         if (states != null) {
@@ -105,7 +105,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
                 .mapToLong(object -> HexFormat.fromHexDigitsToLong(object.substring(prefix.length())));
     }
 
-    private static long objectsIn(RbdPool pool) {
+    private static long objectsIn(RbdPoolNamespace pool) {
         String name = pool.io().poolName();
         PoolUsage usage = pool.rados().poolUsage(List.of(name));
         return RadosInternals.statistics(usage, name).stats().get(ObjectStats.Counter.OBJECTS);
@@ -141,13 +141,14 @@ record ImageObjectRemover(BooleanSupplier canceled) {
     /** Returns an encoded object map, or null if it is missing, damaged or too large. */
     static @Nullable Decoder loadMap(RbdImage image, long snapshot) {
         String object = image.objectMap(snapshot);
-        Supplier<@Nullable Decoder> load = () -> image.pool().find(object, "object_map_load", RbdPool.NO_INPUT);
+        Supplier<@Nullable Decoder> load =
+                () -> image.pool().find(object, "object_map_load", RbdPoolNamespace.NO_INPUT);
         return RadosCalls.unless(Errno.E2BIG, () -> RadosCalls.unless(Errno.EINVAL, load));
     }
 
     /** Removes an image's journal, if it has one. Ceph: journal/JournalTrimmer.cc. */
     void removeJournal(RbdImage image) {
-        RbdPool pool = image.pool();
+        RbdPoolNamespace pool = image.pool();
         String header = "journal." + image.id();
         if (!image.hasObject(header)) {
             return;
@@ -155,7 +156,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
         Function<String, Decoder> get =
                 method -> new Decoder(pool.io().exec(Bytes.of(header), "journal", method, Bytes.EMPTY));
         long poolId = get.apply("get_pool_id").u64();
-        RbdPool data = poolId < 0 ? pool : pool.other(poolId, pool.io().namespace());
+        RbdPoolNamespace data = poolId < 0 ? pool : pool.other(poolId, pool.io().namespace());
         if (data != null) {
             int width = get.apply("get_splay_width").u8();
             long first = get.apply("get_minimum_set").u64() * width;

@@ -75,7 +75,7 @@ final class ImageRemoval {
      * @param markRemoving marks the image as being removed in the rbd trash; runs before anything is deleted
      */
     private void remove(RbdImage image, Runnable markRemoving, DoubleConsumer progress) {
-        RbdPool pool = image.pool();
+        RbdPoolNamespace pool = image.pool();
         if (image.exists()) {
             ImageExclusiveLock lock = lock(image);
             try (lock) {
@@ -99,7 +99,10 @@ final class ImageRemoval {
         pool.remove(image.objectMap(RbdImage.HEAD));
         RadosCalls.ifExists(() -> pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id())));
         pool.notifyWatchers(
-                TrashEntry.OBJECT, 1, out -> out.u32(IMAGE_REMOVED).string(image.id()), RbdPool.NOTIFY_TIMEOUT);
+                TrashEntry.OBJECT,
+                1,
+                out -> out.u32(IMAGE_REMOVED).string(image.id()),
+                RbdPoolNamespace.NOTIFY_TIMEOUT);
     }
 
     private void removeLeftOver(RbdImage image, long id) {
@@ -161,7 +164,7 @@ final class ImageRemoval {
      * @param begun the trash entry from an earlier attempt, or null
      */
     private void moveToTrash(RbdImage image, String name, @Nullable TrashEntry begun) {
-        RbdPool pool = image.pool();
+        RbdPoolNamespace pool = image.pool();
         if (begun == null) {
             Instant now = clock.now();
             TrashEntry entry = new TrashEntry(TrashEntry.SOURCE_REMOVING, name, now, now, TrashEntry.MOVING);
@@ -174,7 +177,9 @@ final class ImageRemoval {
                 pool.remove("rbd_id." + name);
             }
             pool.change(
-                    RbdPool.DIRECTORY, "dir_remove_image", in -> in.string(name).string(image.id()));
+                    RbdPoolNamespace.DIRECTORY,
+                    "dir_remove_image",
+                    in -> in.string(name).string(image.id()));
         } else if (!current.isEmpty()) {
             pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id()));
             throw new CommandException(Errno.EBUSY, "it has been renamed");

@@ -33,7 +33,7 @@ record ImageWatcherNotifier(RbdImage image) {
     private static final Duration HANDOVER = Duration.ofMillis(100);
 
     void headerChanged() {
-        image.notifyWatchers(HEADER_UPDATE, RbdPool.NO_INPUT);
+        image.notifyWatchers(HEADER_UPDATE, RbdPoolNamespace.NO_INPUT);
     }
 
     /**

@@ -4,8 +4,8 @@ import static io.spirula.common.config.ClientConf.RBD_MIRRORING_MAX_MIRRORING_SN
 import static io.spirula.common.config.ClientConf.RBD_MOVE_TO_TRASH_ON_REMOVE;
 import static io.spirula.common.config.GlobalConf.KEY;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -95,7 +95,7 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     @Override
-    public CompletableFuture<StoredTasks> stored(String pool) {
+    public CompletableFuture<StoredRemovalTasks> stored(String pool) {
         return call(client -> {
             List<ImageRemovalTask> tasks = new ArrayList<>();
             AtomicLong last = new AtomicLong();
@@ -126,7 +126,7 @@ public final class LibradosRbdBackend implements RbdBackend {
             if (!incomplete.isEmpty()) {
                 LOG.warn("cannot read all tasks of {} namespaces in pool {}", incomplete.size(), pool);
             }
-            return new StoredTasks(tasks, last.get());
+            return new StoredRemovalTasks(tasks, last.get());
         });
     }
 
@@ -143,8 +143,8 @@ public final class LibradosRbdBackend implements RbdBackend {
                 if (e instanceof RadosException failure && TEMPORARY.contains(failure.errno())) {
                     throw e;
                 }
-                errors.put(namespace, CommandCall.shown(String.valueOf(e.getMessage())));
-                LOG.debug("cannot read the namespace {}", CommandCall.shown(namespace), e);
+                errors.put(namespace, CommandInvocation.shown(String.valueOf(e.getMessage())));
+                LOG.debug("cannot read the namespace {}", CommandInvocation.shown(namespace), e);
             }
         }
         return errors;
@@ -164,7 +164,7 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     /** Returns the namespaces of a pool that may have images, including the default one. */
-    private static List<String> namespaces(RbdPool pool) {
+    private static List<String> namespaces(RbdPoolNamespace pool) {
         List<String> all = new ArrayList<>(List.of(""));
         all.addAll(pool.names("rbd_namespace", "namespace_list", NAMES_MAX, in -> in.list(Decoder::string)));
         return all;
@@ -175,7 +175,7 @@ public final class LibradosRbdBackend implements RbdBackend {
         return call(client -> {
             Map<RbdImageIoStats.ImageId, String> names = new LinkedHashMap<>();
             readEach(namespaces(open(client, pool, "")), namespace -> {
-                RbdPool directory = open(client, pool, namespace);
+                RbdPoolNamespace directory = open(client, pool, namespace);
                 Bytes after = Bytes.EMPTY;
                 for (int left = RbdImageIoStats.IMAGES_MAX - names.size(); left > 0; left -= IMAGES_A_PAGE) {
                     Map<Bytes, String> page = images(directory, after, Math.min(left, IMAGES_A_PAGE));
@@ -197,32 +197,32 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     /** Returns the ids of the images whose names follow {@code after}, in the order of the names. */
-    private static Map<Bytes, String> images(RbdPool pool, Bytes after, int count) {
-        Decoder page =
-                pool.find(RbdPool.DIRECTORY, "dir_list", in -> in.bytes(after).u64(count));
+    private static Map<Bytes, String> images(RbdPoolNamespace pool, Bytes after, int count) {
+        Decoder page = pool.find(
+                RbdPoolNamespace.DIRECTORY, "dir_list", in -> in.bytes(after).u64(count));
         return page == null ? Map.of() : new TreeMap<>(page.map(Decoder::name, Decoder::string));
     }
 
     @Override
-    public CompletableFuture<ImageLookup> find(ImageSpec spec, boolean inTrash) {
+    public CompletableFuture<RemovalPrecheckResult> find(ImageSpec spec, boolean inTrash) {
         return call(client -> {
-            RbdPool pool = open(client, spec.pool(), spec.namespace());
+            RbdPoolNamespace pool = open(client, spec.pool(), spec.namespace());
             return inTrash ? findTrashed(new RbdImage(pool, spec.image())) : findNamed(pool, spec);
         });
     }
 
-    private static ImageLookup findTrashed(RbdImage image) {
+    private static RemovalPrecheckResult findTrashed(RbdImage image) {
         if (TrashEntry.of(image) == null) {
-            return new ImageLookup("", asPython(Errno.ENOENT, "error retrieving image from trash"));
+            return new RemovalPrecheckResult("", asPython(Errno.ENOENT, "error retrieving image from trash"));
         }
-        return new ImageLookup(image.id(), image.isMirrored() ? unsupported("mirrored images") : null);
+        return new RemovalPrecheckResult(image.id(), image.isMirrored() ? unsupported("mirrored images") : null);
     }
 
-    private ImageLookup findNamed(RbdPool pool, ImageSpec spec) {
-        RbdImage image = new RbdImage(pool, pool.lookUp(RbdPool.DIRECTORY, "dir_get_id", spec.image()));
+    private RemovalPrecheckResult findNamed(RbdPoolNamespace pool, ImageSpec spec) {
+        RbdImage image = new RbdImage(pool, pool.lookUp(RbdPoolNamespace.DIRECTORY, "dir_get_id", spec.image()));
         if (image.id().isEmpty()) {
             boolean isOld = image.hasObject(spec.image() + ".rbd");
-            return new ImageLookup(
+            return new RemovalPrecheckResult(
                     "",
                     isOld
                             ? unsupported("images of format 1")
@@ -237,10 +237,10 @@ public final class LibradosRbdBackend implements RbdBackend {
         } else if (movesToTrash(open(pool.rados(), spec.pool(), ""))) {
             refusal = unsupported("pools with " + RBD_MOVE_TO_TRASH_ON_REMOVE.name());
         }
-        return new ImageLookup(image.id(), refusal);
+        return new RemovalPrecheckResult(image.id(), refusal);
     }
 
-    private boolean movesToTrash(RbdPool pool) {
+    private boolean movesToTrash(RbdPoolNamespace pool) {
         String ofPool = pool.lookUp("rbd_info", "metadata_get", "conf_" + RBD_MOVE_TO_TRASH_ON_REMOVE.name());
         return ofPool.isEmpty() ? config.get(RBD_MOVE_TO_TRASH_ON_REMOVE) : !ofPool.matches("(?i)false|0");
     }
@@ -280,7 +280,7 @@ public final class LibradosRbdBackend implements RbdBackend {
     public CompletableFuture<RemovalResult> remove(
             ImageRemovalTask task, BooleanSupplier canceled, DoubleConsumer progress) {
         return call(client -> {
-            RbdPool pool = RadosCalls.orNull(() -> open(client, task));
+            RbdPoolNamespace pool = RadosCalls.orNull(() -> open(client, task));
             if (pool == null) {
                 return RemovalResult.NO_IMAGE;
             }
@@ -308,8 +308,8 @@ public final class LibradosRbdBackend implements RbdBackend {
             List<String> namespaces = namespaces(open(client, pool, ""));
             int share = NAMES_MAX / Math.min(SHARES_MAX, namespaces.size());
             Map<String, String> incomplete = readEach(namespaces, namespace -> {
-                RbdPool here = open(client, pool, namespace);
-                MirroringSettings mirroring = new MirroringSettings(here);
+                RbdPoolNamespace here = open(client, pool, namespace);
+                NamespaceMirrorSettings mirroring = new NamespaceMirrorSettings(here);
                 int most = Math.min(share, NAMES_MAX - all.size());
                 List<String> ids = mirroring.images(most + 1);
                 for (String id : ids.subList(0, Math.min(most, ids.size()))) {
@@ -333,21 +333,21 @@ public final class LibradosRbdBackend implements RbdBackend {
     @Override
     public CompletableFuture<String> schedulable(ImageSpec spec) {
         return call(client -> {
-            RbdPool pool = open(client, spec.pool(), spec.namespace());
+            RbdPoolNamespace pool = open(client, spec.pool(), spec.namespace());
             String namespace = "namespace " + spec.namespace();
             if (!spec.namespace().isEmpty()) {
                 require(
                         namespaces(open(client, spec.pool(), "")).contains(spec.namespace()),
                         namespace + " does not exist");
-                require(new MirroringSettings(pool).isByImage(), namespace + " is not in mirror image mode");
+                require(new NamespaceMirrorSettings(pool).isByImage(), namespace + " is not in mirror image mode");
             }
             if (spec.image().isEmpty()) {
                 return "";
             }
-            String id = pool.lookUp(RbdPool.DIRECTORY, "dir_get_id", spec.image());
+            String id = pool.lookUp(RbdPoolNamespace.DIRECTORY, "dir_get_id", spec.image());
             require(!id.isEmpty() && id.length() <= MAX_LABELS_LENGTH, "image " + spec.image() + " does not exist");
             require(
-                    new MirroringSettings(pool).globalId(id) != null,
+                    new NamespaceMirrorSettings(pool).globalId(id) != null,
                     "image " + spec.image() + " is not in snapshot mirror mode");
             return id;
         });
@@ -362,10 +362,11 @@ public final class LibradosRbdBackend implements RbdBackend {
     @Override
     public CompletableFuture<Void> snapshot(MirroredImage mirrored) {
         return run(client -> {
-            RbdPool top = open(client, mirrored.spec().pool(), "");
-            RbdPool pool = open(client, mirrored.spec().pool(), mirrored.spec().namespace());
+            RbdPoolNamespace top = open(client, mirrored.spec().pool(), "");
+            RbdPoolNamespace pool =
+                    open(client, mirrored.spec().pool(), mirrored.spec().namespace());
             RbdImage image = new RbdImage(pool, mirrored.id());
-            String globalId = new MirroringSettings(pool).globalId(image.id());
+            String globalId = new NamespaceMirrorSettings(pool).globalId(image.id());
             if (globalId != null && image.exists()) {
                 String option = "conf_" + RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS.name();
                 long kept = Stream.of(
@@ -376,19 +377,22 @@ public final class LibradosRbdBackend implements RbdBackend {
                         .findFirst()
                         .orElse(config.get(RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS));
                 new MirrorSnapshotCreator(
-                                image, globalId, new MirroringSettings(top).receivers(), Bytes.of(config.get(KEY)))
+                                image,
+                                globalId,
+                                new NamespaceMirrorSettings(top).receivers(),
+                                Bytes.of(config.get(KEY)))
                         .take(Math.clamp(kept, 3, 1000));
             }
         });
     }
 
-    private RbdPool open(Rados client, ImageRemovalTask task) {
+    private RbdPoolNamespace open(Rados client, ImageRemovalTask task) {
         return open(client, task.spec().pool(), task.spec().namespace());
     }
 
-    private RbdPool open(Rados client, String pool, String namespace) {
-        IoCtx io = RbdPool.within(client.ioCtx(pool), Bytes.of(namespace));
-        return new RbdPool(
+    private RbdPoolNamespace open(Rados client, String pool, String namespace) {
+        IoCtx io = RbdPoolNamespace.within(client.ioCtx(pool), Bytes.of(namespace));
+        return new RbdPoolNamespace(
                 client, io, queries.computeIfAbsent(io.poolId(), _ -> new Semaphore(QUERIES_OF_A_POOL_MAX, true)));
     }
 

@@ -42,7 +42,7 @@ final class MirrorSnapshotCreator {
     private static final long METADATA_BYTES_MAX = 16 << 20;
 
     private final RbdImage image;
-    private final RbdPool pool;
+    private final RbdPoolNamespace pool;
     private final ImageWatcherNotifier clients;
     private final String prefix;
     private final List<String> peers;
@@ -72,7 +72,7 @@ final class MirrorSnapshotCreator {
     void take(int kept) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             // The lock of a non-primary image belongs to rbd-mirror, and is not touched.
-            if (!MirroringSettings.isPrimary(image)) {
+            if (!NamespaceMirrorSettings.isPrimary(image)) {
                 return;
             }
             if (peers.isEmpty()) {
@@ -100,7 +100,7 @@ final class MirrorSnapshotCreator {
     private boolean takeByHolder(int kept) {
         Bytes name = Bytes.of(prefix + UUID.randomUUID());
         int result = clients.createSnapshot(name, MirrorSnapshotNamespace.fresh(peers));
-        if (MirroringSettings.mirrorSnapshots(image).stream()
+        if (NamespaceMirrorSettings.mirrorSnapshots(image).stream()
                 .anyMatch(m -> m.complete() && m.snapshot().name().equals(name))) {
             obsolete(kept).forEach(clients::removeSnapshot);
             return true;
@@ -114,14 +114,14 @@ final class MirrorSnapshotCreator {
     }
 
     private void takeHere(int kept) {
-        if (!MirroringSettings.isPrimary(image)) {
+        if (!NamespaceMirrorSettings.isPrimary(image)) {
             return;
         }
         if (image.hasUnknownFeatures() || image.has(RbdImage.JOURNALING | RbdImage.DIRTY_CACHE | RbdImage.MIGRATING)) {
             throw new CommandException(
                     Errno.EOPNOTSUPP, "it has a journal, a dirty cache or a migration, and no client holds its lock");
         }
-        RbdPool data = image.dataPool();
+        RbdPoolNamespace data = image.dataPool();
         if (data == null) {
             throw new CommandException(Errno.ENOENT, "its data pool does not exist");
         }
@@ -146,7 +146,7 @@ final class MirrorSnapshotCreator {
      * Allocates a snapshot id in the pool {@code data}, and adds the mirror snapshot to the image's header and object
      * maps. Returns the id.
      */
-    private long add(RbdPool data) {
+    private long add(RbdPoolNamespace data) {
         long id = data.io().createSelfManagedSnapshot();
         boolean isMapped = image.has(RbdImage.OBJECT_MAP);
         Decoder map = isMapped ? ImageObjectRemover.loadMap(image, RbdImage.HEAD) : null;
@@ -165,7 +165,7 @@ final class MirrorSnapshotCreator {
             throw e;
         }
         if (map != null && image.has(RbdImage.FAST_DIFF)) {
-            pool.change(image.objectMap(RbdImage.HEAD), "object_map_snap_add", RbdPool.NO_INPUT);
+            pool.change(image.objectMap(RbdImage.HEAD), "object_map_snap_add", RbdPoolNamespace.NO_INPUT);
         } else if (map == null && isMapped) {
             image.invalidateObjectMap(id);
         }
@@ -174,7 +174,7 @@ final class MirrorSnapshotCreator {
         return id;
     }
 
-    private Bytes signedName(RbdPool data, long id) {
+    private Bytes signedName(RbdPoolNamespace data, long id) {
         Bytes signed = new Encoder().u64(data.io().poolId()).u64(id).toBytes();
         Decoder signature = new Decoder(Bytes.wrap(CryptoKey.hmacSha256(secret, signed.toArray(), signed.size())));
         return Bytes.of(prefix + new UUID(signature.u64(), signature.u64()));
@@ -232,7 +232,7 @@ final class MirrorSnapshotCreator {
      * snapshot, and to its oldest ones because it may be syncing them.
      */
     private List<RbdImage.Snapshot> obsolete(int kept) {
-        List<MirrorSnapshotNamespace> marks = MirroringSettings.mirrorSnapshots(image);
+        List<MirrorSnapshotNamespace> marks = NamespaceMirrorSettings.mirrorSnapshots(image);
         List<MirrorSnapshotNamespace> older = marks.subList(0, Math.max(0, marks.size() - 1));
         for (String peer : peers) {
             int waiting = 0;

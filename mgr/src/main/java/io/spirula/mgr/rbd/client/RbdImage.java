@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An rbd image of format 2. Each method reads the image's header anew, because other clients may change it. */
-record RbdImage(RbdPool pool, String id) {
+record RbdImage(RbdPoolNamespace pool, String id) {
     /** The snapshot id of the image's head. Ceph: CEPH_NOSNAP. */
     static final long HEAD = -2;
 
@@ -94,7 +94,7 @@ record RbdImage(RbdPool pool, String id) {
     }
 
     Decoder query(String method) {
-        return pool.query(header(), method, RbdPool.NO_INPUT);
+        return pool.query(header(), method, RbdPoolNamespace.NO_INPUT);
     }
 
     Decoder query(String method, long snapshot) {
@@ -108,7 +108,7 @@ record RbdImage(RbdPool pool, String id) {
 
     /** Returns the name of the image, or an empty text if it has none. */
     String name() {
-        return pool.lookUp(RbdPool.DIRECTORY, "dir_get_name", id);
+        return pool.lookUp(RbdPoolNamespace.DIRECTORY, "dir_get_name", id);
     }
 
     /** Returns whether the image has at least one of the given rbd feature bits. */
@@ -205,14 +205,14 @@ record RbdImage(RbdPool pool, String id) {
 
     /** Returns the pool with the image's data, or null if it has been deleted. */
     @Nullable
-    RbdPool dataPool() {
+    RbdPoolNamespace dataPool() {
         long data = query("get_data_pool").u64();
         return data < 0 ? pool : pool.other(data, pool.io().namespace());
     }
 
     /** Notifies the clients that have the image open. Ceph: librbd/WatchNotifyTypes.h. */
     NotifyReplies notifyWatchers(int operation, Consumer<Encoder> payload) {
-        return notifyWatchers(operation, payload, RbdPool.NOTIFY_TIMEOUT);
+        return notifyWatchers(operation, payload, RbdPoolNamespace.NOTIFY_TIMEOUT);
     }
 
     NotifyReplies notifyWatchers(int operation, Consumer<Encoder> payload, Duration timeout) {

@@ -1,7 +1,7 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.cephfs.CapBits;
@@ -82,7 +82,7 @@ public record CephFsDirectory(MdsClient client, String path, InodeStat stat, Fil
 
     private FilePath entry(String name) {
         if (name.isEmpty() || name.equals(".") || name.equals("..") || name.contains("/")) {
-            throw new CommandException(Errno.EINVAL, "'" + CommandCall.shown(name) + "' is not a valid name");
+            throw new CommandException(Errno.EINVAL, "'" + CommandInvocation.shown(name) + "' is not a valid name");
         }
         return FilePath.of(stat.ino(), name);
     }

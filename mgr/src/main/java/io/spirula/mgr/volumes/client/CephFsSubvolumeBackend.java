@@ -1,9 +1,9 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
@@ -72,7 +72,7 @@ public final class CephFsSubvolumeBackend implements SubvolumeBackend {
     }
 
     @Override
-    public CompletableFuture<Outcome> run(Volume volume, CommandCall call) {
+    public CompletableFuture<CommandHandlerResult> run(Volume volume, CommandInvocation call) {
         String[] words = call.prefix().split(" ", 3);
         return job(volume, client -> {
             VolumeDirectoryTree tree = new VolumeDirectoryTree(client, volume, call);
@@ -85,12 +85,12 @@ public final class CephFsSubvolumeBackend implements SubvolumeBackend {
     }
 
     @Override
-    public CompletableFuture<SubvolumeLocation> locate(Volume volume, CommandCall call) {
+    public CompletableFuture<SubvolumeLocation> locate(Volume volume, CommandInvocation call) {
         return job(volume, client -> new SubvolumeCommand(new VolumeDirectoryTree(client, volume, call), call).place());
     }
 
     @Override
-    public CompletableFuture<List<String>> paths(Volume volume, List<CommandCall> calls) {
+    public CompletableFuture<List<String>> paths(Volume volume, List<CommandInvocation> calls) {
         if (calls.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
@@ -105,7 +105,7 @@ public final class CephFsSubvolumeBackend implements SubvolumeBackend {
     }
 
     @Override
-    public synchronized CompletableFuture<Outcome> tell(MdsInfo daemon, Json command, Duration timeout) {
+    public synchronized CompletableFuture<CommandHandlerResult> tell(MdsInfo daemon, Json command, Duration timeout) {
         if (tells++ == 0) {
             tellClient = CompletableFuture.supplyAsync(
                     () -> MdsClient.connect(config, FsMap.NONE), Thread::startVirtualThread);
@@ -138,13 +138,13 @@ public final class CephFsSubvolumeBackend implements SubvolumeBackend {
     }
 
     private boolean work(SubvolumeCloner cloner, CephFsDirectory volumes) {
-        SubvolumeCloner.State clones = cloner.work(volumes, SLICE);
+        SubvolumeCloner.CloneWorkState clones = cloner.work(volumes, SLICE);
         long start = clock.nanoTime();
         boolean purged = new SubvolumeTrash(volumes).purge(() -> closed || clock.nanoTime() - start > SLICE.toNanos());
-        if (purged && clones == SubvolumeCloner.State.STALLED) {
+        if (purged && clones == SubvolumeCloner.CloneWorkState.STALLED) {
             throw new CommandException(Errno.EAGAIN, "the clones wait for their OSDs");
         }
-        return purged && clones == SubvolumeCloner.State.IDLE;
+        return purged && clones == SubvolumeCloner.CloneWorkState.IDLE;
     }
 
     private static Optional<CephFsDirectory> volumes(MdsClient client) {

@@ -1,10 +1,10 @@
 package io.spirula.mgr.volumes.client;
 
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.SystemNameService;
 import io.spirula.common.encoding.Bytes;
@@ -67,7 +67,7 @@ public final class MdsClient implements AutoCloseable {
 
     private final Config config;
     private final NettyReactor reactor;
-    private final ClientAuth auth;
+    private final CephxClientAuthenticator auth;
     private final Messenger messenger;
     private final MonClient monitors;
     private final MdsSessions sessions;
@@ -85,7 +85,7 @@ public final class MdsClient implements AutoCloseable {
         Keyring keyring = RadosInternals.keyring(config);
         RandomGenerator random = new SecureRandom();
         reactor = NettyReactor.start("mds-client");
-        auth = new ClientAuth(
+        auth = new CephxClientAuthenticator(
                 settings, config.name(), keyring, List.of(EntityType.MON, EntityType.MDS), random, reactor.clock());
         MessengerOptions options =
                 MessengerOptions.client().withPolicy(EntityType.MDS, ConnectionPolicy.LOSSLESS_CLIENT);
@@ -196,13 +196,13 @@ public final class MdsClient implements AutoCloseable {
     }
 
     /** Sends a command to one MDS, as {@code ceph tell} does. */
-    public Outcome tell(MdsInfo daemon, String json, Bytes input) {
+    public CommandHandlerResult tell(MdsInfo daemon, String json, Bytes input) {
         return await("mds." + daemon.name(), TIMEOUT, () -> tellLater(daemon, json, input, TIMEOUT));
     }
 
     /** Sends a command without blocking. Any thread may call this, also while other commands are in flight. */
-    CompletableFuture<Outcome> tellLater(MdsInfo daemon, String json, Bytes input, Duration timeout) {
-        Supplier<CompletableFuture<Outcome>> send = () -> {
+    CompletableFuture<CommandHandlerResult> tellLater(MdsInfo daemon, String json, Bytes input, Duration timeout) {
+        Supplier<CompletableFuture<CommandHandlerResult>> send = () -> {
             if (!map.daemons().containsKey(daemon.gid())) {
                 throw new CommandException(Errno.EAGAIN, "mds." + daemon.name() + " has been replaced, try again");
             }

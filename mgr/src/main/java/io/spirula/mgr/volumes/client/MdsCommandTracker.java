@@ -1,7 +1,7 @@
 package io.spirula.mgr.volumes.client;
 
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.message.Command;
@@ -22,7 +22,8 @@ import java.util.function.LongPredicate;
  * if its MDS leaves the FSMap or closes the connection. All methods are called on the reactor.
  */
 final class MdsCommandTracker {
-    private record InFlightCommand(Connection connection, CompletableFuture<Outcome> outcome, Reactor.Timer timer) {}
+    private record InFlightCommand(
+            Connection connection, CompletableFuture<CommandHandlerResult> outcome, Reactor.Timer timer) {}
 
     private final Messenger messenger;
     private final Reactor reactor;
@@ -38,7 +39,7 @@ final class MdsCommandTracker {
         this.reactor = reactor;
     }
 
-    CompletableFuture<Outcome> send(MdsInfo daemon, LongFunction<Command> withId, Duration timeout) {
+    CompletableFuture<CommandHandlerResult> send(MdsInfo daemon, LongFunction<Command> withId, Duration timeout) {
         Command command = withId.apply(++lastTid);
         Connection connection = messenger.connect(EntityType.MDS, daemon.addrs());
         connections.put(daemon.gid(), connection);
@@ -55,7 +56,7 @@ final class MdsCommandTracker {
         InFlightCommand answered = pending.remove(reply.tid());
         if (answered != null) {
             answered.timer.cancel();
-            answered.outcome.complete(new Outcome(reply.result(), reply.text(), reply.output(), false));
+            answered.outcome.complete(new CommandHandlerResult(reply.result(), reply.text(), reply.output(), false));
         }
     }
 

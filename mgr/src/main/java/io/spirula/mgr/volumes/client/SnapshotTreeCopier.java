@@ -1,7 +1,7 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.cephfs.CapBits;
@@ -85,15 +85,15 @@ final class SnapshotTreeCopier {
     private final ArrayDeque<DirectoryFrame> levels = new ArrayDeque<>();
 
     private final List<FileCopy> files = new ArrayList<>();
-    private Position position = Position.START;
+    private DataCopyPosition position = DataCopyPosition.START;
     private long quotaLeftBytes;
 
     /**
      * The position at which the copying of file data continues: an index into {@link #files}, the number of an object
      * of that file, and an offset in the object.
      */
-    private record Position(int file, long object, long offset) {
-        static final Position START = new Position(0, 0, 0);
+    private record DataCopyPosition(int file, long object, long offset) {
+        static final DataCopyPosition START = new DataCopyPosition(0, 0, 0);
     }
 
     /**
@@ -193,7 +193,7 @@ final class SnapshotTreeCopier {
             throw new CommandException(
                     Errno.EIO,
                     "the snapshot is damaged at "
-                            + CommandCall.shown(path.get().path().utf8()));
+                            + CommandInvocation.shown(path.get().path().utf8()));
         }
     }
 
@@ -205,7 +205,7 @@ final class SnapshotTreeCopier {
                 entries,
                 e -> client.request(MdsOp.LOOKUP, CephFsDirectory.EVERYTHING, new FilePath(level.target, e.name())));
         files.clear();
-        position = Position.START;
+        position = DataCopyPosition.START;
         List<ClientRequest> layouts = new ArrayList<>();
         List<ClientRequest> sizes = new ArrayList<>();
         List<ClientRequest> owners = new ArrayList<>();
@@ -289,7 +289,7 @@ final class SnapshotTreeCopier {
     private void copyPieces(Supplier<Rados> rados) {
         try {
             List<CompletableFuture<Void>> pieces = new ArrayList<>();
-            Position at = position;
+            DataCopyPosition at = position;
             while (at.file < files.size() && pieces.size() < PIECES_IN_FLIGHT_MAX) {
                 FileCopy file = files.get(at.file);
                 FileLayout layout = file.source.layout();
@@ -298,11 +298,11 @@ final class SnapshotTreeCopier {
                 pieces.add(copy(rados.get(), file, at, (int) Math.min(left, PIECE_BYTES)));
                 if (file.source.inline().isInline()
                         || (left <= PIECE_BYTES && at.object + 1 >= layout.objectCount(size))) {
-                    at = new Position(at.file + 1, 0, 0);
+                    at = new DataCopyPosition(at.file + 1, 0, 0);
                 } else if (left <= PIECE_BYTES) {
-                    at = new Position(at.file, at.object + 1, 0);
+                    at = new DataCopyPosition(at.file, at.object + 1, 0);
                 } else {
-                    at = new Position(at.file, at.object, at.offset + PIECE_BYTES);
+                    at = new DataCopyPosition(at.file, at.object, at.offset + PIECE_BYTES);
                 }
             }
             CompletableFuture.allOf(pieces.toArray(CompletableFuture<?>[]::new)).join();
@@ -313,7 +313,7 @@ final class SnapshotTreeCopier {
         }
     }
 
-    private static CompletableFuture<Void> copy(Rados rados, FileCopy file, Position at, int length) {
+    private static CompletableFuture<Void> copy(Rados rados, FileCopy file, DataCopyPosition at, int length) {
         InodeStat source = file.source;
         CompletableFuture<Bytes> read = source.inline().isInline()
                 ? CompletableFuture.completedFuture(source.inline().data())

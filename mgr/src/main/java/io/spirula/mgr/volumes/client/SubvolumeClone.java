@@ -40,12 +40,12 @@ record SubvolumeClone(CephFsDirectory base, SortedMap<String, String> xattrs) {
      * A symbolic link in the index of pending clones. Its target is
      * {@code /volumes/GROUP/NAME/SOURCE_GROUP/SOURCE_NAME/SNAPSHOT/POOL}.
      */
-    private record IndexLink(Bytes name, Instant created, List<String> parts) {
+    private record PendingCloneSymlink(Bytes name, Instant created, List<String> parts) {
         private static final int PARTS = 8;
 
-        static IndexLink of(ReaddirPage.Entry entry) {
+        static PendingCloneSymlink of(ReaddirPage.Entry entry) {
             InodeStat link = entry.inode();
-            return new IndexLink(
+            return new PendingCloneSymlink(
                     entry.name(),
                     link.times().ctime(),
                     List.of(link.symlink().utf8().split("/", PARTS)));
@@ -91,7 +91,7 @@ record SubvolumeClone(CephFsDirectory base, SortedMap<String, String> xattrs) {
         base.removeAttributes(PREFIX);
         volumes.make(INDEX, VolumeDirectoryTree.MODE)
                 .make(CLONES, VolumeDirectoryTree.MODE)
-                .symlink(UUID.randomUUID().toString(), IndexLink.target(base, source, pool));
+                .symlink(UUID.randomUUID().toString(), PendingCloneSymlink.target(base, source, pool));
         base.setAttribute(PREFIX + "pool", pool);
         base.setAttribute(PREFIX + "group", source.group);
         base.setAttribute(PREFIX + "subvolume", source.subvolume);
@@ -107,11 +107,11 @@ record SubvolumeClone(CephFsDirectory base, SortedMap<String, String> xattrs) {
         if (index == null) {
             return List.of();
         }
-        List<IndexLink> links = index.entries()
-                .map(IndexLink::of)
-                .filter(link -> link.parts.size() == IndexLink.PARTS && sources.test(link.source()))
+        List<PendingCloneSymlink> links = index.entries()
+                .map(PendingCloneSymlink::of)
+                .filter(link -> link.parts.size() == PendingCloneSymlink.PARTS && sources.test(link.source()))
                 .limit(LINKS_MAX)
-                .sorted(Comparator.comparing(IndexLink::created))
+                .sorted(Comparator.comparing(PendingCloneSymlink::created))
                 .toList();
         Map<String, SubvolumeClone> found = new LinkedHashMap<>();
         for (int i = 0; i < links.size() && found.size() < most; i++) {
@@ -185,7 +185,7 @@ record SubvolumeClone(CephFsDirectory base, SortedMap<String, String> xattrs) {
      */
     void unlinkFromIndex(CephFsDirectory volumes) {
         CephFsDirectory index = volumes.existing(INDEX).existing(CLONES);
-        Bytes target = Bytes.of(IndexLink.target(base, source(), pool()));
+        Bytes target = Bytes.of(PendingCloneSymlink.target(base, source(), pool()));
         index.unlink(index.entries()
                 .filter(entry -> entry.inode().symlink().equals(target))
                 .map(ReaddirPage.Entry::name)

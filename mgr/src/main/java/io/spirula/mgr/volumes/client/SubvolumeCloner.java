@@ -1,7 +1,7 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.cephfs.FileLayout;
@@ -49,7 +49,7 @@ final class SubvolumeCloner {
     private static final Duration RETRY_DELAY = Duration.ofMinutes(2);
 
     /** The state of a volume's clones after one time slice of copying. */
-    enum State {
+    enum CloneWorkState {
         IDLE,
         BUSY,
         /** All clones that are selected for copying wait to retry after their OSD requests failed. */
@@ -80,7 +80,7 @@ final class SubvolumeCloner {
     }
 
     /** Copies the data of pending clones for about {@code time}, and returns whether work remains. */
-    State work(CephFsDirectory volumes, Duration time) {
+    CloneWorkState work(CephFsDirectory volumes, Duration time) {
         List<SubvolumeClone> clones = oneForEachQuota(
                 volumes,
                 selectFairly(SubvolumeClone.waiting(volumes, source -> true, CANDIDATES), SubvolumeClone::source));
@@ -100,7 +100,7 @@ final class SubvolumeCloner {
         if (due.isEmpty()) {
             disconnect();
         }
-        return clones.isEmpty() ? State.IDLE : due.isEmpty() ? State.STALLED : State.BUSY;
+        return clones.isEmpty() ? CloneWorkState.IDLE : due.isEmpty() ? CloneWorkState.STALLED : CloneWorkState.BUSY;
     }
 
     /**
@@ -166,12 +166,12 @@ final class SubvolumeCloner {
                 if (job == null || !job.copy.isAtData() || !jobs.containsKey(path)) {
                     throw r;
                 }
-                LOG.warn("the clone {} waits for its OSDs: {}", CommandCall.shown(path), r.text());
+                LOG.warn("the clone {} waits for its OSDs: {}", CommandInvocation.shown(path), r.text());
                 return false;
             }
             // If another manager has discarded the copy, the clone is that manager's.
             if (job == null || clone.stagingDirectories().contains(job.directory)) {
-                LOG.warn("the clone {} has failed: {}", CommandCall.shown(path), r.text());
+                LOG.warn("the clone {} has failed: {}", CommandInvocation.shown(path), r.text());
                 fail(volumes, clone, r);
             }
         }
@@ -192,7 +192,7 @@ final class SubvolumeCloner {
             }
             LOG.warn(
                     "cannot mark the clone {} as failed: {}",
-                    CommandCall.shown(clone.base().path()),
+                    CommandInvocation.shown(clone.base().path()),
                     r.text());
             clone.unlinkFromIndex(volumes);
         }

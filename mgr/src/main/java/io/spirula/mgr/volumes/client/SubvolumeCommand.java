@@ -1,9 +1,9 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.message.cephfs.FileLayout;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots and the custom metadata. The user's files are in a subdirectory that is named by a UUID. That subdirectory
  * gets its name only when the subvolume is complete, so no state file like Ceph's {@code .meta} is needed.
  */
-record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name) {
+record SubvolumeCommand(VolumeDirectoryTree tree, CommandInvocation call, String name) {
     private static final Pattern DATA = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
     private static final String UNFINISHED = ".new";
     private static final String METADATA = "user.subvolume.";
@@ -38,7 +38,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
     private static final int PENDING_SHOWN_MAX = 256;
     private static final String BAD_POOL = "invalid pool layout '%s' -- need a valid data pool";
 
-    SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call) {
+    SubvolumeCommand(VolumeDirectoryTree tree, CommandInvocation call) {
         this(tree, call, call.string("sub_name", call.string("clone_name")));
     }
 
@@ -47,7 +47,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
      *
      * @param verb the words after {@code fs subvolume}, such as {@code snapshot create}
      */
-    Outcome run(String verb) {
+    CommandHandlerResult run(String verb) {
         return switch (verb) {
             case "ls" -> VolumeDirectoryTree.names(subvolumes(tree.groupOrDefault()));
             case "exist" ->
@@ -76,7 +76,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
             }
             case "snapshot protect", "snapshot unprotect" -> {
                 base();
-                yield Outcome.text("Deprecation warning: '" + verb
+                yield CommandHandlerResult.text("Deprecation warning: '" + verb
                         + "' call is deprecated and will be removed in a future release");
             }
             case "snapshot clone" -> beginClone();
@@ -86,7 +86,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
     }
 
     /** Handles the commands of {@code fs clone}. */
-    Outcome clone(String verb) {
+    CommandHandlerResult clone(String verb) {
         SubvolumeClone clone = SubvolumeClone.of(anyBase());
         if (clone == null) {
             throw new CommandException(
@@ -100,7 +100,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
         return VolumeDirectoryTree.object(new TreeMap<>(Map.of("status", clone.status(call.string("vol_name")))));
     }
 
-    private Outcome beginClone() {
+    private CommandHandlerResult beginClone() {
         CephFsDirectory base = anyBase();
         snapshot(base);
         VolumeDirectoryTree targets = tree.ofTarget();
@@ -206,7 +206,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
         return base;
     }
 
-    private Outcome create() {
+    private CommandHandlerResult create() {
         CephFsDirectory group = tree.groupForNew();
         CephFsDirectory known = group.find(name);
         CephFsDirectory existing = known == null ? null : findData(ready(known));
@@ -273,7 +273,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
         }
     }
 
-    private Outcome info() {
+    private CommandHandlerResult info() {
         CephFsDirectory base = base();
         boolean retained = dataName(base) == null && !base.snapshots().isEmpty();
         SortedMap<String, Object> info = new TreeMap<>();
@@ -292,14 +292,14 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
         return VolumeDirectoryTree.object(info);
     }
 
-    private Outcome evict() {
+    private CommandHandlerResult evict() {
         CephFsDirectory data = data();
         String root = data.client().isServedBySpirula() ? "root_in=" : "client_metadata.root=";
         List<String> filters = List.of("auth_name=" + call.string("auth_id"), root + data.path());
         String json = Json.render(Json.object().put("prefix", "session evict").put("filters", filters), "json")
                 .utf8();
         for (MdsInfo daemon : data.client().mdsMap().daemons().values()) {
-            Outcome outcome =
+            CommandHandlerResult outcome =
                     daemon.holdsRank() ? data.client().tell(daemon, json, Bytes.EMPTY) : VolumeDirectoryTree.DONE;
             if (outcome.result() < 0) {
                 return outcome.withText("mds." + daemon.name() + " did not evict the clients: " + outcome.text());
@@ -329,7 +329,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
         }
     }
 
-    private Outcome snapshotInfo() {
+    private CommandHandlerResult snapshotInfo() {
         CephFsDirectory base = base();
         Instant created = snapshot(base).snapTime();
         FileLayout layout = base.layoutOf(dataIn(base, call.string("snap_name")).inode());
@@ -353,7 +353,7 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
     }
 
     /** Handles the commands for the custom metadata of a subvolume or of one of its snapshots. */
-    private Outcome metadata(String verb) {
+    private CommandHandlerResult metadata(String verb) {
         CephFsDirectory base = completeBase();
         boolean ofSnapshot = verb.startsWith("snapshot ");
         if (ofSnapshot) {

@@ -1,21 +1,21 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.Outcome;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.types.Errno;
 import java.util.List;
 
 /** One command of {@code fs subvolumegroup}. A subvolume group is the directory {@code /volumes/GROUP}. */
-record SubvolumeGroupCommand(VolumeDirectoryTree tree, CommandCall call) {
+record SubvolumeGroupCommand(VolumeDirectoryTree tree, CommandInvocation call) {
     /**
      * Runs the {@code fs subvolumegroup} command.
      *
      * @param verb the words after {@code fs subvolumegroup}, such as {@code create}
      */
-    Outcome run(String verb) {
+    CommandHandlerResult run(String verb) {
         return switch (verb) {
             case "ls" -> VolumeDirectoryTree.names(all());
             case "exist" -> VolumeDirectoryTree.line((all().isEmpty() ? "no " : "") + "subvolumegroup exists");
@@ -30,7 +30,7 @@ record SubvolumeGroupCommand(VolumeDirectoryTree tree, CommandCall call) {
                 tree.removing(() -> VolumeDirectoryTree.removeSnapshot(tree.group(), call.string("snap_name")));
             case "snapshot create" -> {
                 tree.group();
-                yield Outcome.refused(Errno.ENOSYS, "subvolume group snapshots are not supported");
+                yield CommandHandlerResult.refused(Errno.ENOSYS, "subvolume group snapshots are not supported");
             }
             default -> throw new IllegalArgumentException(call.prefix());
         };
@@ -45,7 +45,7 @@ record SubvolumeGroupCommand(VolumeDirectoryTree tree, CommandCall call) {
                         .toList();
     }
 
-    private Outcome create() {
+    private CommandHandlerResult create() {
         boolean isNew = tree.findGroup() == null;
         ModeAndOwner owner = tree.wantedOwnership(new ModeAndOwner(0, 0, 0));
         CephFsDirectory group = tree.volumes().make(tree.groupName(), VolumeDirectoryTree.MODE);

@@ -1,9 +1,9 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.message.cephfs.FileLayout;
@@ -27,17 +27,17 @@ import org.jspecify.annotations.Nullable;
  * @param groupArgument the name of the command argument that holds the subvolume group
  */
 record VolumeDirectoryTree(
-        SubvolumeBackend.Volume volume, CommandCall call, CephFsDirectory root, String groupArgument) {
+        SubvolumeBackend.Volume volume, CommandInvocation call, CephFsDirectory root, String groupArgument) {
     static final String VOLUMES = "volumes";
     static final String NO_GROUP = "_nogroup";
     static final List<String> INTERNAL = List.of(NO_GROUP, "_index", "_legacy", SubvolumeTrash.NAME);
     static final int MODE = 0755;
-    static final Outcome DONE = Outcome.text("");
+    static final CommandHandlerResult DONE = CommandHandlerResult.text("");
 
     private static final DateTimeFormatter SECONDS =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    VolumeDirectoryTree(MdsClient client, SubvolumeBackend.Volume volume, CommandCall call) {
+    VolumeDirectoryTree(MdsClient client, SubvolumeBackend.Volume volume, CommandInvocation call) {
         this(volume, call, CephFsDirectory.root(client), "group_name");
     }
 
@@ -102,7 +102,7 @@ record VolumeDirectoryTree(
     }
 
     /** Runs an {@code rm} command. With {@code --force}, ENOENT is ignored. */
-    Outcome removing(Runnable removal) {
+    CommandHandlerResult removing(Runnable removal) {
         if (call.flag("force")) {
             CephFsDirectory.unless(Errno.ENOENT, removal);
         } else {
@@ -194,7 +194,7 @@ record VolumeDirectoryTree(
      *
      * @param kind says which of the two the directory is
      */
-    Outcome resize(CephFsDirectory directory, String kind) {
+    CommandHandlerResult resize(CephFsDirectory directory, String kind) {
         String text = call.string("new_size").toLowerCase(Locale.ROOT);
         boolean infinite = text.equals("inf") || text.equals("infinite");
         if (!infinite && !text.matches("[+-]?\\d{1,18}")) {
@@ -218,7 +218,7 @@ record VolumeDirectoryTree(
                 Json.object().put("bytes_pcent", percent(used, size))));
     }
 
-    Outcome pin(CephFsDirectory directory) {
+    CommandHandlerResult pin(CephFsDirectory directory) {
         String type = call.string("pin_type");
         String setting = call.string("pin_setting");
         String value = type.equals("distributed")
@@ -228,7 +228,7 @@ record VolumeDirectoryTree(
             throw new CommandException(Errno.EINVAL, "pin value wrong type: " + setting);
         }
         directory.setAttribute(type.equals("export") ? "ceph.dir.pin" : "ceph.dir.pin." + type, value);
-        return Outcome.output("{}\n");
+        return CommandHandlerResult.output("{}\n");
     }
 
     static void removeSnapshot(CephFsDirectory directory, String name) {
@@ -237,15 +237,15 @@ record VolumeDirectoryTree(
         }
     }
 
-    static Outcome snapshotNames(CephFsDirectory directory) {
+    static CommandHandlerResult snapshotNames(CephFsDirectory directory) {
         return names(directory.snapshots().keySet().stream().map(Bytes::utf8).toList());
     }
 
-    static Outcome names(List<String> names) {
+    static CommandHandlerResult names(List<String> names) {
         return json(Json.list(names, name -> Json.object().put("name", name)));
     }
 
-    static Outcome object(SortedMap<String, ?> members) {
+    static CommandHandlerResult object(SortedMap<String, ?> members) {
         Json json = Json.object();
         members.forEach(json::put);
         return json(json);
@@ -255,11 +255,11 @@ record VolumeDirectoryTree(
      * Returns a command result with the value as indented JSON. Like Ceph's module volumes, ignores the requested
      * output format.
      */
-    private static Outcome json(Object value) {
-        return Outcome.output(Json.render(value, "json-pretty"));
+    private static CommandHandlerResult json(Object value) {
+        return CommandHandlerResult.output(Json.render(value, "json-pretty"));
     }
 
-    static Outcome line(String text) {
-        return Outcome.output(text + "\n");
+    static CommandHandlerResult line(String text) {
+        return CommandHandlerResult.output(text + "\n");
     }
 }

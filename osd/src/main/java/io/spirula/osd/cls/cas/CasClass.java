@@ -1,18 +1,18 @@
 package io.spirula.osd.cls.cas;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.inStruct;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.inStruct;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.cls.ObjectClass;
 import java.util.List;
 
@@ -37,13 +37,13 @@ public final class CasClass implements ObjectClass {
                 query("references_chunk", CasClass::referencesChunk));
     }
 
-    private static ChunkReferences stored(ClassContext chunk) {
+    private static ChunkReferences stored(ClassMethodContext chunk) {
         require(chunk.existed(), Errno.ENOENT);
         Bytes value = chunk.attribute(ATTRIBUTE);
-        return value == null ? new ChunkRefsByObject() : ClassContext.stored(ChunkReferences.CODEC, value);
+        return value == null ? new ChunkRefsByObject() : ClassMethodContext.stored(ChunkReferences.CODEC, value);
     }
 
-    private static void store(ClassContext chunk, ChunkReferences references) {
+    private static void store(ClassMethodContext chunk, ChunkReferences references) {
         chunk.setAttribute(ATTRIBUTE, ChunkReferences.CODEC.toBytes(references));
     }
 
@@ -51,7 +51,7 @@ public final class CasClass implements ObjectClass {
      * Adds a reference to a chunk, and creates the chunk if it does not exist. Ceph:
      * cls_cas_chunk_create_or_get_ref_op.
      */
-    private static void createOrGet(ClassContext chunk, Decoder in) {
+    private static void createOrGet(ClassMethodContext chunk, Decoder in) {
         ObjectId source = in.get(ObjectId.CODEC);
         long flags = in.u64();
         Bytes data = in.bytes();
@@ -65,14 +65,14 @@ public final class CasClass implements ObjectClass {
         store(chunk, references);
     }
 
-    private static void get(ClassContext chunk, Decoder in) {
+    private static void get(ClassMethodContext chunk, Decoder in) {
         ObjectId source = in.get(ObjectId.CODEC);
         ChunkReferences references = stored(chunk);
         references.add(source);
         store(chunk, references);
     }
 
-    private static void put(ClassContext chunk, Decoder in) {
+    private static void put(ClassMethodContext chunk, Decoder in) {
         ObjectId source = in.get(ObjectId.CODEC);
         ChunkReferences references = stored(chunk);
         require(references.remove(source), Errno.ENOLINK);
@@ -87,8 +87,8 @@ public final class CasClass implements ObjectClass {
      * Checks whether the object's manifest refers to a chunk. Always fails with ENOLINK, because this OSD has no
      * manifest objects.
      */
-    private static void referencesChunk(ClassContext object, Decoder in, Encoder out) {
+    private static void referencesChunk(ClassMethodContext object, Decoder in, Encoder out) {
         in.bytes();
-        throw new ClassException(Errno.ENOLINK);
+        throw new ClassMethodException(Errno.ENOLINK);
     }
 }

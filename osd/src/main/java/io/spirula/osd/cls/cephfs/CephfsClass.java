@@ -1,13 +1,13 @@
 package io.spirula.osd.cls.cephfs;
 
-import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ListingFilter;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapAccess;
@@ -40,16 +40,17 @@ public final class CephfsClass implements ObjectClass {
     }
 
     /** The index and size of one data object of a CephFS file. Ceph: ObjCeiling. */
-    private record ObjectCeiling(long number, long size) {
-        static final Codec<ObjectCeiling> CODEC = Codec.struct(
-                1, 1, (p, out) -> out.u64(p.number).u64(p.size), in -> new ObjectCeiling(in.u64(), in.u64()));
+    private record DataObjectIndexAndSize(long number, long size) {
+        static final Codec<DataObjectIndexAndSize> CODEC = Codec.struct(
+                1, 1, (p, out) -> out.u64(p.number).u64(p.size), in -> new DataObjectIndexAndSize(in.u64(), in.u64()));
     }
 
     /**
      * The input of {@code accumulate_inode_metadata}: the names of three xattrs, and a data object's index, size and
      * mtime. Ceph: AccumulateArgs.
      */
-    private record AccumulateArgs(Bytes last, Bytes newest, Bytes greatest, ObjectCeiling part, long modified) {
+    private record AccumulateArgs(
+            Bytes last, Bytes newest, Bytes greatest, DataObjectIndexAndSize part, long modified) {
         static AccumulateArgs decode(Decoder in) {
             return in.struct(
                     1,
@@ -57,7 +58,7 @@ public final class CephfsClass implements ObjectClass {
                             body.name(),
                             body.name(),
                             body.name(),
-                            new ObjectCeiling(body.u64(), body.u64()),
+                            new DataObjectIndexAndSize(body.u64(), body.u64()),
                             body.u64()));
         }
     }
@@ -66,21 +67,21 @@ public final class CephfsClass implements ObjectClass {
      * Updates three xattrs with a scanned data object of a file: the highest object index, the newest mtime, and the
      * largest object size.
      */
-    private static void accumulate(ClassContext object, Decoder in) {
+    private static void accumulate(ClassMethodContext object, Decoder in) {
         AccumulateArgs found = AccumulateArgs.decode(in);
-        ObjectCeiling part = found.part;
+        DataObjectIndexAndSize part = found.part;
         raise(
                 object,
                 found.last,
-                ObjectCeiling.CODEC,
+                DataObjectIndexAndSize.CODEC,
                 part,
-                Comparator.comparing(ObjectCeiling::number, Long::compareUnsigned));
+                Comparator.comparing(DataObjectIndexAndSize::number, Long::compareUnsigned));
         raise(object, found.newest, OmapAccess.U64, found.modified, Comparator.naturalOrder());
         raise(object, found.greatest, OmapAccess.U64, part.size, Long::compareUnsigned);
     }
 
     /** Sets an xattr to {@code value}, unless its current value is greater or equal. */
-    private static <T> void raise(ClassContext object, Bytes name, Codec<T> codec, T value, Comparator<T> order) {
+    private static <T> void raise(ClassMethodContext object, Bytes name, Codec<T> codec, T value, Comparator<T> order) {
         Bytes stored = object.attribute(name);
         if (stored == null || !isAsGreat(stored, codec, value, order)) {
             object.setAttribute(name, codec.toBytes(value));
@@ -114,7 +115,7 @@ public final class CephfsClass implements ObjectClass {
                 && name.slice(name.size() - end.size(), end.size()).equals(end);
     }
 
-    private static boolean hasTag(ListingFilter.Attributes attributes, Bytes tag) {
+    private static boolean hasTag(ListingFilter.XattrReader attributes, Bytes tag) {
         Bytes stored = attributes.get(TAG);
         try {
             return stored != null && new Decoder(stored).bytes().equals(tag);

@@ -1,15 +1,15 @@
 package io.spirula.osd.cls.cmpomap;
 
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.inStruct;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.inStruct;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class CmpomapClass implements ObjectClass {
     }
 
     /** Implements {@code cmp_vals}: fails with ECANCELED unless the comparison succeeds for all given omap keys. */
-    private static void compare(ClassContext object, Decoder in) {
+    private static void compare(ClassMethodContext object, Decoder in) {
         OmapComparison comparison = OmapComparison.decode(in);
         Bytes fallback = fallback(in);
         SortedMap<Bytes, Bytes> stored = object.omapValues(comparison.given().keySet());
@@ -55,7 +55,7 @@ public final class CmpomapClass implements ObjectClass {
     }
 
     /** Implements {@code cmp_set_vals}: sets each omap key to the given value if its comparison succeeds. */
-    private static void set(ClassContext object, Decoder in) {
+    private static void set(ClassMethodContext object, Decoder in) {
         OmapComparison comparison = OmapComparison.decode(in);
         Bytes fallback = fallback(in);
         SortedMap<Bytes, Bytes> stored = object.omapValues(comparison.given().keySet());
@@ -72,7 +72,7 @@ public final class CmpomapClass implements ObjectClass {
     }
 
     /** Implements {@code cmp_rm_keys}: removes each omap key whose comparison succeeds. */
-    private static void remove(ClassContext object, Decoder in) {
+    private static void remove(ClassMethodContext object, Decoder in) {
         OmapComparison comparison = OmapComparison.decode(in);
         List<Bytes> removed = new ArrayList<>();
         object.omapValues(comparison.given().keySet()).forEach((key, value) -> {

@@ -1,12 +1,12 @@
 package io.spirula.osd.cls.cmpomap;
 
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassException;
+import io.spirula.osd.cls.ClassMethodException;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,7 +27,8 @@ record OmapComparison(int mode, int operator, SortedMap<Bytes, Bytes> given) {
     /**
      * Returns whether the comparison holds.
      *
-     * @throws ClassException with EINVAL if the request is invalid, and with EIO if the stored value is not a number
+     * @throws ClassMethodException with EINVAL if the request is invalid, and with EIO if the stored value is not a
+     *     number
      */
     boolean holds(Bytes value, Bytes stored) {
         int order = switch (mode) {
@@ -35,7 +36,7 @@ record OmapComparison(int mode, int operator, SortedMap<Bytes, Bytes> given) {
             case TEXT -> PooledBuffer.view(value).compareTo(PooledBuffer.view(stored));
             case NUMBER ->
                 Long.compareUnsigned(number(value, Errno.EINVAL), stored.isEmpty() ? 0 : number(stored, Errno.EIO));
-            default -> throw new ClassException(Errno.EINVAL);
+            default -> throw new ClassMethodException(Errno.EINVAL);
         };
         return switch (operator) {
             case 1 -> order == 0;
@@ -44,7 +45,7 @@ record OmapComparison(int mode, int operator, SortedMap<Bytes, Bytes> given) {
             case 4 -> order >= 0;
             case 5 -> order < 0;
             case 6 -> order <= 0;
-            default -> throw new ClassException(Errno.EINVAL);
+            default -> throw new ClassMethodException(Errno.EINVAL);
         };
     }
 
@@ -55,7 +56,7 @@ record OmapComparison(int mode, int operator, SortedMap<Bytes, Bytes> given) {
     boolean selects(Bytes value, Bytes stored) {
         try {
             return holds(value, stored);
-        } catch (ClassException e) {
+        } catch (ClassMethodException e) {
             if (e.errno() == Errno.EIO) {
                 return false;
             }

@@ -6,9 +6,9 @@ import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethod.Result;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ListingFilter;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.XattrListingFilter;
@@ -46,7 +46,7 @@ public final class HelloClass implements ObjectClass {
     }
 
     /** Returns a greeting. Does not use the object. */
-    private static Result sayHello(ClassContext object, Bytes name) {
+    private static Result sayHello(ClassMethodContext object, Bytes name) {
         return name.size() > LONGEST_NAME ? Result.failed(Errno.EINVAL) : Result.of(greeting(name));
     }
 
@@ -55,7 +55,7 @@ public final class HelloClass implements ObjectClass {
     }
 
     /** Creates the object with a greeting, and notes the caller in an attribute. */
-    private static Result recordHello(ClassContext object, Bytes name) {
+    private static Result recordHello(ClassMethodContext object, Bytes name) {
         if (name.size() > LONGEST_NAME) {
             return Result.failed(Errno.EINVAL);
         }
@@ -67,17 +67,17 @@ public final class HelloClass implements ObjectClass {
         return Result.OK;
     }
 
-    private static Bytes origin(ClassContext object) {
+    private static Bytes origin(ClassMethodContext object) {
         return Bytes.of(object.caller() + " " + object.callerAddress());
     }
 
     /** Returns the recorded greeting. As {@code bad_reader}, it fails, because that method has no read flag. */
-    private static Result replay(ClassContext object, Bytes input) {
+    private static Result replay(ClassMethodContext object, Bytes input) {
         return Result.of(object.read(0, LONGEST_GREETING));
     }
 
     /** Changes the recorded greeting to capital letters. */
-    private static Result turnItTo11(ClassContext object, Bytes input) {
+    private static Result turnItTo11(ClassMethodContext object, Bytes input) {
         if (!input.isEmpty()) {
             return Result.failed(Errno.EINVAL);
         }
@@ -93,7 +93,7 @@ public final class HelloClass implements ObjectClass {
     }
 
     /** Changes the object and returns data, which only clients that ask for it receive. */
-    private static Result writeReturnData(ClassContext object, Bytes input) {
+    private static Result writeReturnData(ClassMethodContext object, Bytes input) {
         object.setAttribute(Bytes.of("foo"), Bytes.of("bar"));
         return input.isEmpty()
                 ? new Result(42, Bytes.of("you might see this"))
@@ -101,13 +101,13 @@ public final class HelloClass implements ObjectClass {
     }
 
     /** Returns more data than a write may return (osd_max_write_op_reply_len), to test that limit. */
-    private static Result writeTooMuchReturnData(ClassContext object, Bytes input) {
+    private static Result writeTooMuchReturnData(ClassMethodContext object, Bytes input) {
         object.setAttribute(Bytes.of("foo"), Bytes.of("bar"));
         return new Result(42, Bytes.of("you should not see this because it is toooooo long. ".repeat(10)));
     }
 
     /** Implements {@code bad_writer}, which fails on purpose: it writes without declaring the WRITE flag. */
-    private static Result badWriter(ClassContext object, Bytes input) {
+    private static Result badWriter(ClassMethodContext object, Bytes input) {
         object.writeFull(input);
         return Result.OK;
     }

@@ -1,15 +1,15 @@
 package io.spirula.osd.cls.journal;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
@@ -58,23 +58,23 @@ public final class JournalClass implements ObjectClass {
     /**
      * Returns a decoded omap value of the journal header.
      *
-     * @throws io.spirula.osd.cls.ClassException with ENOENT if the key does not exist
+     * @throws io.spirula.osd.cls.ClassMethodException with ENOENT if the key does not exist
      * @throws io.spirula.common.encoding.MalformedInput if the value is malformed
      */
-    static <T> T get(ClassContext object, Bytes key, Codec<T> codec) {
+    static <T> T get(ClassMethodContext object, Bytes key, Codec<T> codec) {
         return codec.fromBytes(OmapAccess.getRaw(object, key));
     }
 
     /** Returns the journal's splay width: the number of data objects over which it spreads its entries. */
-    static int splayWidth(ClassContext object) {
+    static int splayWidth(ClassMethodContext object) {
         return get(object, Bytes.of(SPLAY_WIDTH), OmapAccess.U8);
     }
 
-    static void requireJournal(ClassContext object) {
+    static void requireJournal(ClassMethodContext object) {
         get(object, Bytes.of(ORDER), OmapAccess.U8);
     }
 
-    private static void create(ClassContext object, Decoder in) {
+    private static void create(ClassMethodContext object, Decoder in) {
         int order = in.u8();
         int splayWidth = in.u8();
         long pool = in.u64();
@@ -88,20 +88,20 @@ public final class JournalClass implements ObjectClass {
     }
 
     /** Advances the journal's minimum set: the oldest object set with entries that a client still needs. */
-    private static void setMinimumSet(ClassContext object, Decoder in) {
+    private static void setMinimumSet(ClassMethodContext object, Decoder in) {
         long set = in.u64();
         require(Long.compareUnsigned(set, get(object, Bytes.of(ACTIVE_SET), OmapAccess.U64)) <= 0, Errno.EINVAL);
         advance(object, MINIMUM_SET, set);
     }
 
     /** Advances the journal's active set: the object set that receives new entries. */
-    private static void setActiveSet(ClassContext object, Decoder in) {
+    private static void setActiveSet(ClassMethodContext object, Decoder in) {
         long set = in.u64();
         require(Long.compareUnsigned(set, get(object, Bytes.of(MINIMUM_SET), OmapAccess.U64)) >= 0, Errno.EINVAL);
         advance(object, ACTIVE_SET, set);
     }
 
-    private static void advance(ClassContext object, String key, long set) {
+    private static void advance(ClassMethodContext object, String key, long set) {
         long current = get(object, Bytes.of(key), OmapAccess.U64);
         require(Long.compareUnsigned(set, current) >= 0, Errno.ESTALE);
         if (set != current) {
@@ -112,14 +112,14 @@ public final class JournalClass implements ObjectClass {
     /**
      * Checks that a journal data object is smaller than {@code softLimit}.
      *
-     * @throws io.spirula.osd.cls.ClassException with EOVERFLOW if it is full, which makes the client move on to the
-     *     next object set
+     * @throws io.spirula.osd.cls.ClassMethodException with EOVERFLOW if it is full, which makes the client move on to
+     *     the next object set
      */
-    private static void requireSpace(ClassContext object, long softLimit) {
+    private static void requireSpace(ClassMethodContext object, long softLimit) {
         require(!object.exists() || Long.compareUnsigned(object.size(), softLimit) < 0, Errno.EOVERFLOW);
     }
 
-    private static void append(ClassContext object, Decoder in) {
+    private static void append(ClassMethodContext object, Decoder in) {
         long softLimit = in.u64();
         Bytes entries = in.bytes();
         require(Long.compareUnsigned(object.size(), softLimit) < 0, Errno.EOVERFLOW);

@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.journal;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.Comparator;
 import java.util.List;
@@ -36,13 +36,13 @@ final class JournalClientMethods {
     /**
      * Returns a client.
      *
-     * @throws io.spirula.osd.cls.ClassException with ENOENT if it is not registered
+     * @throws io.spirula.osd.cls.ClassMethodException with ENOENT if it is not registered
      */
-    static JournalClient get(ClassContext object, Bytes id) {
+    static JournalClient get(ClassMethodContext object, Bytes id) {
         return JournalClass.get(object, OmapAccess.key(CLIENT, id), JournalClient.CODEC);
     }
 
-    static List<JournalClient> all(ClassContext object) {
+    static List<JournalClient> all(ClassMethodContext object) {
         return after(object, Bytes.EMPTY).toList();
     }
 
@@ -50,18 +50,18 @@ final class JournalClientMethods {
      * Returns the journal clients whose ids sort after {@code id}. An empty {@code id} returns all clients, including
      * the image itself, which is registered with the empty id.
      */
-    private static Stream<JournalClient> after(ClassContext object, Bytes id) {
+    private static Stream<JournalClient> after(ClassMethodContext object, Bytes id) {
         Bytes first = id.isEmpty() ? Bytes.EMPTY : OmapAccess.key(CLIENT, id);
         return OmapAccess.pairs(object, Bytes.of(CLIENT), first)
-                .map(pair -> ClassContext.stored(JournalClient.CODEC, pair.getValue()));
+                .map(pair -> ClassMethodContext.stored(JournalClient.CODEC, pair.getValue()));
     }
 
-    private static void put(ClassContext object, JournalClient client) {
+    private static void put(ClassMethodContext object, JournalClient client) {
         OmapAccess.put(object, OmapAccess.key(CLIENT, client.id()), JournalClient.CODEC, client);
     }
 
     /** Registers a journal client. Its commit position starts at that of the slowest existing client. */
-    private static void register(ClassContext object, Decoder in) {
+    private static void register(ClassMethodContext object, Decoder in) {
         Bytes id = in.name();
         Bytes data = in.name();
         JournalClass.requireJournal(object);
@@ -76,21 +76,21 @@ final class JournalClientMethods {
         put(object, new JournalClient(id, data, start, JournalClient.CONNECTED));
     }
 
-    private static void updateData(ClassContext object, Decoder in) {
+    private static void updateData(ClassMethodContext object, Decoder in) {
         Bytes id = in.name();
         Bytes data = in.name();
         JournalClient client = get(object, id);
         put(object, new JournalClient(client.id(), data, client.committed(), client.state()));
     }
 
-    private static void updateState(ClassContext object, Decoder in) {
+    private static void updateState(ClassMethodContext object, Decoder in) {
         Bytes id = in.name();
         int state = in.u8();
         JournalClient client = get(object, id);
         put(object, new JournalClient(client.id(), client.data(), client.committed(), state));
     }
 
-    private static void unregister(ClassContext object, Decoder in) {
+    private static void unregister(ClassMethodContext object, Decoder in) {
         Bytes id = in.name();
         Bytes key = OmapAccess.key(CLIENT, id);
         require(OmapAccess.raw(object, key) != null, Errno.ENOENT);
@@ -101,7 +101,7 @@ final class JournalClientMethods {
     }
 
     /** Stores a journal client's commit position: how far it has replayed the journal. */
-    private static void commit(ClassContext object, Decoder in) {
+    private static void commit(ClassMethodContext object, Decoder in) {
         Bytes id = in.name();
         List<JournalPosition> committed = in.get(JournalPosition.LIST);
         require(committed.size() <= JournalClass.splayWidth(object), Errno.EINVAL);
@@ -111,8 +111,8 @@ final class JournalClientMethods {
         }
     }
 
-    private static void list(ClassContext object, Decoder in, Encoder out) {
-        ClassMethods.requireExistence(object);
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
+        ClassMethodHelpers.requireExistence(object);
         Bytes first = in.name();
         long max = in.u64();
         out.list(after(object, first).limit(max < 0 ? Long.MAX_VALUE : max).toList(), JournalClient.CODEC::encode);

@@ -1,15 +1,15 @@
 package io.spirula.osd.cls.journal;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,12 +44,12 @@ final class JournalTagMethods {
     }
 
     /** Initializes the counters for tag ids and tag classes in a new journal header. */
-    static void create(ClassContext object) {
+    static void create(ClassMethodContext object) {
         OmapAccess.put(object, NEXT_ID, OmapAccess.U64, 0L);
         OmapAccess.put(object, NEXT_KIND, OmapAccess.U64, 0L);
     }
 
-    private static void add(ClassContext object, Decoder in) {
+    private static void add(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         long kind = in.u64();
         Bytes data = in.name();
@@ -68,7 +68,7 @@ final class JournalTagMethods {
     }
 
     /** Removes the tags that none of the connected clients needs any more. */
-    static void expire(ClassContext object, List<JournalClient> clients) {
+    static void expire(ClassMethodContext object, List<JournalClient> clients) {
         List<JournalClient> connected = clients.stream()
                 .filter(client -> client.state() != JournalClient.DISCONNECTED)
                 .toList();
@@ -97,13 +97,13 @@ final class JournalTagMethods {
                 .min(Long::compareUnsigned);
     }
 
-    private static Stream<JournalTag> after(ClassContext object, Bytes key) {
+    private static Stream<JournalTag> after(ClassMethodContext object, Bytes key) {
         return OmapAccess.pairs(object, Bytes.of(TAG), key)
-                .map(pair -> ClassContext.stored(JournalTag.CODEC, pair.getValue()));
+                .map(pair -> ClassMethodContext.stored(JournalTag.CODEC, pair.getValue()));
     }
 
     /** Returns the journal's tags in id order, up to and including the first whose id is at least {@code oldest}. */
-    private static List<JournalTag> begun(ClassContext object, long oldest) {
+    private static List<JournalTag> begun(ClassMethodContext object, long oldest) {
         List<JournalTag> found = new ArrayList<>();
         for (JournalTag tag : (Iterable<JournalTag>) after(object, Bytes.EMPTY)::iterator) {
             found.add(tag);
@@ -121,7 +121,7 @@ final class JournalTagMethods {
     }
 
     /** Lists the tags that a client still needs. */
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         long after = in.u64();
         long max = in.u64();
         Bytes id = in.name();

@@ -3,10 +3,10 @@ package io.spirula.osd.cls.lock;
 import static io.spirula.osd.cls.ClassMethod.Flag.PROMOTE;
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.inStruct;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.inStruct;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -18,8 +18,8 @@ import io.spirula.common.pg.LockType;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapAccess;
 import java.time.Duration;
@@ -70,9 +70,9 @@ public final class LockClass implements ObjectClass {
         /**
          * Returns the lock.
          *
-         * @throws io.spirula.osd.cls.ClassException if the caller does not hold it
+         * @throws io.spirula.osd.cls.ClassMethodException if the caller does not hold it
          */
-        LockInfo check(ClassContext object) {
+        LockInfo check(ClassMethodContext object) {
             require(isValid(), Errno.EINVAL);
             LockInfo info = read(object, name);
             require(info.type() == type && info.tag().equals(tag), Errno.EBUSY);
@@ -82,7 +82,7 @@ public final class LockClass implements ObjectClass {
     }
 
     /** Acquires or renews an advisory lock for the caller. Ceph: cls_lock_lock_op. */
-    private static void lock(ClassContext object, Decoder in) {
+    private static void lock(ClassMethodContext object, Decoder in) {
         RequestedLock claim = RequestedLock.decode(in);
         Bytes description = in.name();
         Duration duration = in.span();
@@ -109,15 +109,15 @@ public final class LockClass implements ObjectClass {
     /**
      * Returns a lock without its expired lockers.
      *
-     * @throws io.spirula.osd.cls.ClassException with ENOENT if there is no object
+     * @throws io.spirula.osd.cls.ClassMethodException with ENOENT if there is no object
      */
-    private static LockInfo read(ClassContext object, Bytes name) {
+    private static LockInfo read(ClassMethodContext object, Bytes name) {
         require(object.existed(), Errno.ENOENT);
         Bytes stored = object.attribute(attribute(name));
         if (stored == null) {
             return LockInfo.unused();
         }
-        LockInfo info = ClassContext.stored(LockInfo.CODEC, stored);
+        LockInfo info = ClassMethodContext.stored(LockInfo.CODEC, stored);
         info.lockers().values().removeIf(l -> l.hasExpired(object.now()));
         if (info.lockers().isEmpty() && info.type() == LockType.EXCLUSIVE_EPHEMERAL) {
             object.remove(); // As in Ceph, this fails the methods that may not write.
@@ -125,20 +125,20 @@ public final class LockClass implements ObjectClass {
         return info;
     }
 
-    private static void write(ClassContext object, Bytes name, LockInfo info) {
+    private static void write(ClassMethodContext object, Bytes name, LockInfo info) {
         object.setAttribute(attribute(name), LockInfo.CODEC.toBytes(info));
     }
 
-    private static void unlock(ClassContext object, Decoder in) {
+    private static void unlock(ClassMethodContext object, Decoder in) {
         release(object, in.name(), new LockerId(object.caller(), in.name()));
     }
 
     /** Implements {@code break_lock}: releases a lock on behalf of the named locker, which may be another client. */
-    private static void breakLock(ClassContext object, Decoder in) {
+    private static void breakLock(ClassMethodContext object, Decoder in) {
         release(object, in.name(), new LockerId(in.get(EntityId.CODEC), in.name()));
     }
 
-    private static void release(ClassContext object, Bytes name, LockerId locker) {
+    private static void release(ClassMethodContext object, Bytes name, LockerId locker) {
         LockInfo info = read(object, name);
         require(info.lockers().remove(locker) != null, Errno.ENOENT);
         if (info.type() == LockType.EXCLUSIVE_EPHEMERAL) {
@@ -148,11 +148,11 @@ public final class LockClass implements ObjectClass {
         }
     }
 
-    private static void info(ClassContext object, Decoder in, Encoder out) {
+    private static void info(ClassMethodContext object, Decoder in, Encoder out) {
         out.put(LockInfo.CODEC, read(object, in.struct(1, (body, version) -> body.name())));
     }
 
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         List<Bytes> names = object.attributes().keySet().stream()
                 .filter(a -> a.startsWith(PREFIX))
                 .map(a -> a.slice(PREFIX.size(), a.size() - PREFIX.size()))
@@ -160,11 +160,11 @@ public final class LockClass implements ObjectClass {
         out.struct(1, 1, o -> o.list(names, OmapAccess.STRING::encode));
     }
 
-    private static void assertLocked(ClassContext object, Decoder in) {
+    private static void assertLocked(ClassMethodContext object, Decoder in) {
         RequestedLock.decode(in).check(object);
     }
 
-    private static void setCookie(ClassContext object, Decoder in) {
+    private static void setCookie(ClassMethodContext object, Decoder in) {
         RequestedLock claim = RequestedLock.decode(in);
         LockerId changed = new LockerId(object.caller(), in.name());
         LockInfo info = claim.check(object);

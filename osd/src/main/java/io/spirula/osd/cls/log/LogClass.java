@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.log;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapPage;
 import io.spirula.osd.cls.timeindex.TimeOrderedOmapKeys;
@@ -43,9 +43,9 @@ public final class LogClass implements ObjectClass {
                 query("info", LogClass::info));
     }
 
-    private static LogHeader header(ClassContext object) {
+    private static LogHeader header(ClassMethodContext object) {
         Bytes header = object.omapHeader();
-        return header.isEmpty() ? LogHeader.NONE : ClassContext.stored(LogHeader.CODEC, header);
+        return header.isEmpty() ? LogHeader.NONE : ClassMethodContext.stored(LogHeader.CODEC, header);
     }
 
     /**
@@ -55,7 +55,7 @@ public final class LogClass implements ObjectClass {
      */
     private record AddRequest(List<LogEntry> entries, boolean monotonic) {}
 
-    private static void add(ClassContext object, Decoder in) {
+    private static void add(ClassMethodContext object, Decoder in) {
         AddRequest addition = in.struct(
                 2, (body, version) -> new AddRequest(body.list(LogEntry.CODEC::decode), version < 2 || body.bool()));
         LogHeader header = header(object);
@@ -78,7 +78,7 @@ public final class LogClass implements ObjectClass {
     }
 
     /** Lists log entries in a time range. If the start time is 0, the end time is ignored. */
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         TimeOrderedOmapKeys.ListRequest asked = TimeOrderedOmapKeys.ListRequest.decode(in);
         OmapPage read = asked.read(object, asked.max() <= 0 ? TimeOrderedOmapKeys.MOST_ENTRIES : asked.max());
         Predicate<Bytes> ends = asked.from().equals(Instant.EPOCH) ? _ -> false : asked.ends();
@@ -118,7 +118,7 @@ public final class LogClass implements ObjectClass {
     }
 
     /** Removes all entries of a range. Fails with ENODATA if there are none. */
-    private static void trim(ClassContext object, Decoder in) {
+    private static void trim(ClassMethodContext object, Decoder in) {
         TrimRequest trim = in.struct(2, TrimRequest::decode);
         Bytes from = trim.fromMarker.isEmpty() ? TimeOrderedOmapKeys.of(trim.from) : trim.fromMarker;
         SortedMap<Bytes, Bytes> first = object.omap(from, Bytes.EMPTY, 1).pairs();
@@ -126,7 +126,7 @@ public final class LogClass implements ObjectClass {
         object.removeOmapRange(first.firstKey(), trim.end());
     }
 
-    private static void info(ClassContext object, Decoder in, Encoder out) {
+    private static void info(ClassMethodContext object, Decoder in, Encoder out) {
         in.struct(1, (body, version) -> version);
         out.struct(1, 1, o -> o.put(LogHeader.CODEC, header(object)));
     }

@@ -1,13 +1,13 @@
 package io.spirula.osd.cls.numops;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.found;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.found;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class NumopsClass implements ObjectClass {
                 change("mul", (object, in) -> compute(object, in, (a, b) -> a * b)));
     }
 
-    private static void compute(ClassContext object, Decoder in, DoubleBinaryOperator operator) {
+    private static void compute(ClassMethodContext object, Decoder in, DoubleBinaryOperator operator) {
         Bytes key = in.name();
         double operand = found(NumberStringFormat.parse(in.string()), Errno.EINVAL);
         Bytes stored = OmapAccess.raw(object, key);

@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 import java.util.Objects;
@@ -43,11 +43,11 @@ final class ChildImageMethods {
         return Bytes.of("snap_children_" + ImageSnapshot.hex(snapshot));
     }
 
-    private static SortedSet<ChildImage> children(ClassContext object, long snapshot) {
+    private static SortedSet<ChildImage> children(ClassMethodContext object, long snapshot) {
         return Objects.requireNonNullElseGet(OmapAccess.find(object, key(snapshot), ChildImage.SET), TreeSet::new);
     }
 
-    private static void attach(ClassContext object, Decoder in) {
+    private static void attach(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         ChildImage child = in.get(ChildImage.CODEC);
         ImageSnapshot snapshot = ImageSnapshot.get(object, id);
@@ -59,7 +59,7 @@ final class ChildImageMethods {
         ImageFeatures.setOperations(object, ImageFeatures.CLONE_PARENT, ImageFeatures.CLONE_PARENT);
     }
 
-    private static void detach(ClassContext object, Decoder in) {
+    private static void detach(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         ChildImage child = in.get(ChildImage.CODEC);
         ImageSnapshot snapshot = ImageSnapshot.get(object, id);
@@ -78,7 +78,7 @@ final class ChildImageMethods {
         }
     }
 
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         long id = in.u64();
         ImageSnapshot.get(object, id);
         out.put(ChildImage.SET, OmapAccess.get(object, key(id), ChildImage.SET));
@@ -89,7 +89,7 @@ final class ChildImageMethods {
         return new Encoder().u64(in.u64()).bytes(in.bytes()).u64(in.u64()).toBytes();
     }
 
-    private static void addOld(ClassContext object, Decoder in) {
+    private static void addOld(ClassMethodContext object, Decoder in) {
         Bytes key = parentKey(in);
         Bytes child = in.name();
         SortedSet<Bytes> children = Objects.requireNonNullElseGet(OmapAccess.find(object, key, NAMES), TreeSet::new);
@@ -97,7 +97,7 @@ final class ChildImageMethods {
         OmapAccess.put(object, key, NAMES, children);
     }
 
-    private static void removeOld(ClassContext object, Decoder in) {
+    private static void removeOld(ClassMethodContext object, Decoder in) {
         Bytes key = parentKey(in);
         Bytes child = in.name();
         SortedSet<Bytes> children = OmapAccess.get(object, key, NAMES);

@@ -1,15 +1,15 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodException;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -34,13 +34,13 @@ final class DataObjectMethods {
      * Implements {@code copyup}: writes the parent image's data into a clone's data object, unless the object already
      * exists.
      */
-    private static void copyUp(ClassContext object, Decoder in) {
+    private static void copyUp(ClassMethodContext object, Decoder in) {
         if (!object.exists()) {
             object.write(0, in.rest());
         }
     }
 
-    private static void copyUpExtents(ClassContext object, Decoder in) {
+    private static void copyUpExtents(ClassMethodContext object, Decoder in) {
         SortedMap<Long, Long> extents = new TreeMap<>(Long::compareUnsigned);
         for (int left = in.count(16); left > 0; left--) {
             object.reserve(EXTENT_BYTES);
@@ -61,7 +61,7 @@ final class DataObjectMethods {
      * Implements {@code assert_snapc_seq}: fails with ERANGE unless the client's snap context sequence is greater than
      * the object's SnapSet sequence (state 0), or not greater (state 1). Clients use it to guard a write against races.
      */
-    private static void assertSequence(ClassContext object, Decoder in) {
+    private static void assertSequence(ClassMethodContext object, Decoder in) {
         long sequence = in.u64();
         int state = in.u8();
         OptionalLong known = object.snapSequence();
@@ -69,17 +69,17 @@ final class DataObjectMethods {
         switch (state) {
             case 0 -> require(newer, Errno.ERANGE);
             case 1 -> require(!newer, Errno.ERANGE);
-            default -> throw new ClassException(Errno.EOPNOTSUPP);
+            default -> throw new ClassMethodException(Errno.EOPNOTSUPP);
         }
     }
 
     private record Extent(int offset, int end) {}
 
     /** Replaces blocks of zeros by holes, which use no space. */
-    private static void sparsify(ClassContext object, Decoder in) {
+    private static void sparsify(ClassMethodContext object, Decoder in) {
         long blockSize = in.u64();
         boolean removeEmpty = in.bool();
-        ClassMethods.requireExistence(object);
+        ClassMethodHelpers.requireExistence(object);
         require(blockSize != 0, Errno.EINVAL);
         Bytes data = object.read(0, 0);
         int block = Long.compareUnsigned(blockSize, data.size()) > 0 ? Math.max(1, data.size()) : (int) blockSize;
@@ -93,7 +93,7 @@ final class DataObjectMethods {
     }
 
     /** Returns the extents of non-zero blocks, with adjacent blocks merged. */
-    private static List<Extent> extents(ClassContext object, Bytes data, int block) {
+    private static List<Extent> extents(ClassMethodContext object, Bytes data, int block) {
         List<Extent> extents = new ArrayList<>();
         for (int at = 0; at < data.size(); at += Math.min(block, data.size() - at)) {
             int end = at + Math.min(block, data.size() - at);

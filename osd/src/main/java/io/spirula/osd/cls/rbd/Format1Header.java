@@ -1,14 +1,14 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.ClassException;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,25 +32,25 @@ record Format1Header(Bytes preamble, long imageSize, long sequence, int reserved
 
     record Snapshot(long id, long imageSize, Bytes name) {}
 
-    static boolean isIn(ClassContext object) {
+    static boolean isIn(ClassMethodContext object) {
         return object.read(0, SIZE).size() == SIZE;
     }
 
     /**
      * Reads the format 1 header from the object's data.
      *
-     * @throws ClassException with EINVAL if there is none
+     * @throws ClassMethodException with EINVAL if there is none
      */
-    static Format1Header read(ClassContext object) {
+    static Format1Header read(ClassMethodContext object) {
         require(isIn(object), Errno.EINVAL);
         try {
             return decode(object, new Decoder(object.read(0, 0)));
         } catch (MalformedInput e) {
-            throw new ClassException(Errno.EIO);
+            throw new ClassMethodException(Errno.EIO);
         }
     }
 
-    private static Format1Header decode(ClassContext object, Decoder in) {
+    private static Format1Header decode(ClassMethodContext object, Decoder in) {
         Bytes preamble = in.raw(PREAMBLE);
         long imageSize = in.u64();
         long sequence = in.u64();
@@ -82,7 +82,7 @@ record Format1Header(Bytes preamble, long imageSize, long sequence, int reserved
         return new Format1Header(preamble, imageSize, newSequence, reserved, changed);
     }
 
-    void store(ClassContext object) {
+    void store(ClassMethodContext object) {
         Encoder names = new Encoder();
         snapshots.forEach(snapshot -> names.raw(snapshot.name).u8(0));
         Encoder out = new Encoder().raw(preamble).u64(imageSize).u64(sequence);

@@ -1,15 +1,15 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +25,7 @@ final class Format1SnapshotMethods {
                 change("snap_rename", Format1SnapshotMethods::rename));
     }
 
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         Format1Header header = Format1Header.read(object);
         out.u64(header.sequence())
                 .list(
@@ -38,7 +38,7 @@ final class Format1SnapshotMethods {
         require(header.snapshots().stream().map(Format1Header.Snapshot::name).noneMatch(name::equals), Errno.EEXIST);
     }
 
-    private static void add(ClassContext object, Decoder in) {
+    private static void add(ClassMethodContext object, Decoder in) {
         Format1Header header = Format1Header.read(object);
         Bytes name = in.name();
         long id = in.u64();
@@ -51,7 +51,7 @@ final class Format1SnapshotMethods {
         header.with(id, snapshots).store(object);
     }
 
-    private static void remove(ClassContext object, Decoder in) {
+    private static void remove(ClassMethodContext object, Decoder in) {
         Format1Header header = Format1Header.read(object);
         Bytes name = in.name();
         List<Format1Header.Snapshot> snapshots = new ArrayList<>(header.snapshots());
@@ -59,7 +59,7 @@ final class Format1SnapshotMethods {
         header.with(header.sequence(), snapshots).store(object);
     }
 
-    private static void rename(ClassContext object, Decoder in) {
+    private static void rename(ClassMethodContext object, Decoder in) {
         Format1Header header = Format1Header.read(object);
         long id = in.u64();
         Bytes name = in.name();

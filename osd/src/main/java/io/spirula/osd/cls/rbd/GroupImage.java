@@ -3,7 +3,7 @@ package io.spirula.osd.cls.rbd;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapAccess;
 
 /** The identity of an image that belongs to a group. Ceph: cls::rbd::GroupImageSpec. */
@@ -25,11 +25,11 @@ record GroupImage(Bytes id, long pool) {
     /**
      * Parses an omap key of a group header, without its prefix.
      *
-     * @throws io.spirula.osd.cls.ClassException with EIO if it is not an image's key
+     * @throws io.spirula.osd.cls.ClassMethodException with EIO if it is not an image's key
      */
     static GroupImage ofName(Bytes name) {
         String text = name.utf8();
-        ClassMethods.require(text.matches("[0-9a-f]{16}_.*"), Errno.EIO);
+        ClassMethodHelpers.require(text.matches("[0-9a-f]{16}_.*"), Errno.EIO);
         long pool = Long.parseUnsignedLong(text.substring(0, POOL_DIGITS), 16);
         return new GroupImage(name.slice(POOL_DIGITS + 1, name.size() - POOL_DIGITS - 1), pool);
     }

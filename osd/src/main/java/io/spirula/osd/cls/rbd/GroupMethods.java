@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 import java.util.SortedMap;
@@ -63,13 +63,13 @@ final class GroupMethods {
      * Implements {@code group_image_set}: stores an image's link state in the group header, either attached or
      * incomplete (being added or removed).
      */
-    private static void setImage(ClassContext object, Decoder in) {
+    private static void setImage(ClassMethodContext object, Decoder in) {
         record Status(GroupImage image, int state) {}
         Status status = in.struct(1, (body, version) -> new Status(body.get(GroupImage.CODEC), body.u8()));
         OmapAccess.put(object, key(status.image), OmapAccess.U8, status.state);
     }
 
-    private static void listImages(ClassContext object, Decoder in, Encoder out) {
+    private static void listImages(ClassMethodContext object, Decoder in, Encoder out) {
         OmapAccess.ListRequest listing =
                 new OmapAccess.ListRequest(in.get(GroupImage.CODEC).name(), in.u64());
         SortedMap<Bytes, Integer> states = listing.read(object, GroupImage.PREFIX, OmapAccess.U8);
@@ -83,12 +83,12 @@ final class GroupMethods {
      *
      * @throws io.spirula.common.encoding.MalformedInput if the stored value is malformed
      */
-    private static @Nullable GroupSpec group(ClassContext object) {
+    private static @Nullable GroupSpec group(ClassMethodContext object) {
         Bytes stored = OmapAccess.raw(object, Bytes.of(GROUP));
         return stored == null ? null : GroupSpec.CODEC.fromBytes(stored);
     }
 
-    private static void setGroup(ClassContext object, Decoder in) {
+    private static void setGroup(ClassMethodContext object, Decoder in) {
         GroupSpec group = in.get(GroupSpec.CODEC);
         GroupSpec old = group(object);
         require(old == null || old.equals(group), Errno.EEXIST);
@@ -98,7 +98,7 @@ final class GroupMethods {
         }
     }
 
-    private static void removeGroup(ClassContext object, Decoder in) {
+    private static void removeGroup(ClassMethodContext object, Decoder in) {
         GroupSpec group = in.get(GroupSpec.CODEC);
         GroupSpec old = group(object);
         require(old != null, Errno.ENOENT);
@@ -107,12 +107,12 @@ final class GroupMethods {
         ImageFeatures.setOperations(object, 0, ImageFeatures.GROUP);
     }
 
-    private static void getGroup(ClassContext object, Decoder in, Encoder out) {
+    private static void getGroup(ClassMethodContext object, Decoder in, Encoder out) {
         GroupSpec group = group(object);
         out.put(GroupSpec.CODEC, group == null ? GroupSpec.NONE : group);
     }
 
-    private static void setSnapshot(ClassContext object, Decoder in) {
+    private static void setSnapshot(ClassMethodContext object, Decoder in) {
         GroupSnapshot snapshot = in.get(GroupSnapshot.CODEC);
         require(!snapshot.name().isEmpty() && !snapshot.id().isEmpty(), Errno.EINVAL);
         boolean sameName = OmapAccess.values(object, SNAPSHOT, GroupSnapshot.CODEC)
@@ -130,22 +130,22 @@ final class GroupMethods {
         OmapAccess.put(object, key, GroupSnapshot.CODEC, snapshot);
     }
 
-    private static void removeSnapshot(ClassContext object, Decoder in) {
+    private static void removeSnapshot(ClassMethodContext object, Decoder in) {
         Bytes id = in.name();
         object.removeOmap(List.of(OmapAccess.key(SNAPSHOT, id), OmapAccess.key(SNAPSHOT_ORDER, id)));
     }
 
-    private static void listSnapshotOrder(ClassContext object, Decoder in, Encoder out) {
+    private static void listSnapshotOrder(ClassMethodContext object, Decoder in, Encoder out) {
         OmapAccess.encode(
                 OmapAccess.ListRequest.decode(in).read(object, SNAPSHOT_ORDER, OmapAccess.U64), OmapAccess.U64, out);
     }
 
-    private static void getSnapshot(ClassContext object, Decoder in, Encoder out) {
+    private static void getSnapshot(ClassMethodContext object, Decoder in, Encoder out) {
         Bytes key = OmapAccess.key(SNAPSHOT, in.bytes());
         out.put(GroupSnapshot.CODEC, OmapAccess.get(object, key, GroupSnapshot.CODEC));
     }
 
-    private static void listSnapshots(ClassContext object, Decoder in, Encoder out) {
+    private static void listSnapshots(ClassMethodContext object, Decoder in, Encoder out) {
         OmapAccess.ListRequest listing =
                 new OmapAccess.ListRequest(in.get(GroupSnapshot.CODEC).id(), in.u64());
         out.list(listing.read(object, SNAPSHOT, GroupSnapshot.CODEC).values(), GroupSnapshot.CODEC::encode);

@@ -1,8 +1,8 @@
 package io.spirula.osd.cls.rbd;
 
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapAccess;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +48,11 @@ final class ImageFeatures {
     private ImageFeatures() {}
 
     /** Returns the features of an image, or null if the image is of the old format, or does not exist. */
-    static @Nullable Long find(ClassContext object) {
+    static @Nullable Long find(ClassMethodContext object) {
         return OmapAccess.find(object, KEY, OmapAccess.U64);
     }
 
-    static boolean has(ClassContext object, long feature) {
+    static boolean has(ClassMethodContext object, long feature) {
         Long features = find(object);
         return features != null && (features & feature) == feature;
     }
@@ -60,17 +60,17 @@ final class ImageFeatures {
     /**
      * Checks that an image has a feature.
      *
-     * @throws io.spirula.osd.cls.ClassException with ENOEXEC if it does not
+     * @throws io.spirula.osd.cls.ClassMethodException with ENOEXEC if it does not
      */
-    static void require(ClassContext object, long feature) {
-        ClassMethods.require(has(object, feature), Errno.ENOEXEC);
+    static void require(ClassMethodContext object, long feature) {
+        ClassMethodHelpers.require(has(object, feature), Errno.ENOEXEC);
     }
 
-    static void store(ClassContext object, long features) {
+    static void store(ClassMethodContext object, long features) {
         OmapAccess.put(object, KEY, OmapAccess.U64, features);
     }
 
-    static long operations(ClassContext object) {
+    static long operations(ClassMethodContext object) {
         return OmapAccess.getOr(object, OPERATIONS_KEY, OmapAccess.U64, 0L);
     }
 
@@ -78,7 +78,7 @@ final class ImageFeatures {
      * Sets the image's op feature bits in {@code mask} to {@code values}, and updates the OPERATIONS feature bit to
      * match.
      */
-    static void setOperations(ClassContext object, long values, long mask) {
+    static void setOperations(ClassMethodContext object, long values, long mask) {
         long features = OmapAccess.get(object, KEY, OmapAccess.U64);
         long old = operations(object);
         long changed = old & ~mask | values & mask;

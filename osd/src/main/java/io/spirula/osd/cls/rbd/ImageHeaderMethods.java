@@ -1,18 +1,18 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.found;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.found;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapAccess;
 import java.time.Instant;
 import java.util.List;
@@ -64,7 +64,7 @@ final class ImageHeaderMethods {
                 timeSetter("modify"));
     }
 
-    private static void create(ClassContext object, Decoder in) {
+    private static void create(ClassMethodContext object, Decoder in) {
         long size = in.u64();
         int order = in.u8();
         long features = in.u64();
@@ -92,14 +92,14 @@ final class ImageHeaderMethods {
         object.setOmap(values);
     }
 
-    private static void getFeatures(ClassContext object, Decoder in, Encoder out) {
+    private static void getFeatures(ClassMethodContext object, Decoder in, Encoder out) {
         in.u64(); // a snapshot's id; snapshots have no features of their own
         boolean readOnly = in.hasRemaining() && in.bool();
         long features = found(ImageFeatures.find(object), Errno.ENOENT);
         out.u64(features).u64(features & (readOnly ? ImageFeatures.NEEDED_TO_READ : ImageFeatures.NEEDED_TO_WRITE));
     }
 
-    private static void setFeatures(ClassContext object, Decoder in) {
+    private static void setFeatures(ClassMethodContext object, Decoder in) {
         long features = in.u64();
         long asked = in.u64();
         long old = Objects.requireNonNullElse(ImageFeatures.find(object), 0L);
@@ -110,22 +110,22 @@ final class ImageHeaderMethods {
         ImageFeatures.store(object, old & ~mask | features & mask);
     }
 
-    private static void setOperationFeatures(ClassContext object, Decoder in) {
+    private static void setOperationFeatures(ClassMethodContext object, Decoder in) {
         long features = in.u64();
         long mask = in.u64();
         require((mask & ~ImageFeatures.ALL_OPERATIONS) == 0, Errno.EINVAL);
         ImageFeatures.setOperations(object, features, mask);
     }
 
-    static long size(ClassContext object) {
+    static long size(ClassMethodContext object) {
         return OmapAccess.get(object, SIZE, OmapAccess.U64);
     }
 
-    static long flags(ClassContext object) {
+    static long flags(ClassMethodContext object) {
         return OmapAccess.getOr(object, FLAGS, OmapAccess.U64, 0L);
     }
 
-    private static void getSize(ClassContext object, Decoder in, Encoder out) {
+    private static void getSize(ClassMethodContext object, Decoder in, Encoder out) {
         long snapshot = in.u64();
         int order = OmapAccess.get(object, ORDER, OmapAccess.U8);
         long size = snapshot == HEAD
@@ -138,17 +138,17 @@ final class ImageHeaderMethods {
      * Sets the image's size. Shrinking also reduces a clone's parent overlap, which stays reduced if the image grows
      * again.
      */
-    private static void setSize(ClassContext object, Decoder in) {
+    private static void setSize(ClassMethodContext object, Decoder in) {
         long size = in.u64();
         long old = size(object);
-        ParentLink parent = Long.compareUnsigned(size, old) < 0 ? ParentLink.find(object) : null;
+        ParentSpecAndOverlap parent = Long.compareUnsigned(size, old) < 0 ? ParentSpecAndOverlap.find(object) : null;
         OmapAccess.put(object, SIZE, OmapAccess.U64, size);
         if (parent != null && parent.image().exists() && Long.compareUnsigned(parent.overlapOrZero(), size) > 0) {
             parent.withOverlap(size).store(object);
         }
     }
 
-    private static void getStriping(ClassContext object, Decoder in, Encoder out) {
+    private static void getStriping(ClassMethodContext object, Decoder in, Encoder out) {
         ImageFeatures.require(object, ImageFeatures.STRIPING);
         Long unit = OmapAccess.find(object, STRIPE_UNIT, OmapAccess.U64);
         if (unit == null) {
@@ -157,11 +157,11 @@ final class ImageHeaderMethods {
         out.u64(unit).u64(OmapAccess.getOr(object, STRIPE_COUNT, OmapAccess.U64, 1L));
     }
 
-    private static void setStriping(ClassContext object, Decoder in) {
+    private static void setStriping(ClassMethodContext object, Decoder in) {
         long unit = in.u64();
         long count = in.u64();
         require(unit != 0 && count != 0, Errno.EINVAL);
-        ClassMethods.requireExistence(object);
+        ClassMethodHelpers.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.STRIPING);
         long objectSize = 1L << OmapAccess.get(object, ORDER, OmapAccess.U8);
         require(Long.remainderUnsigned(objectSize, unit) == 0, Errno.EINVAL);
@@ -169,12 +169,12 @@ final class ImageHeaderMethods {
         OmapAccess.put(object, STRIPE_COUNT, OmapAccess.U64, count);
     }
 
-    private static void getFlags(ClassContext object, Decoder in, Encoder out) {
+    private static void getFlags(ClassMethodContext object, Decoder in, Encoder out) {
         long id = in.u64();
         out.u64(id == HEAD ? flags(object) : ImageSnapshot.get(object, id).flags());
     }
 
-    private static void setFlags(ClassContext object, Decoder in) {
+    private static void setFlags(ClassMethodContext object, Decoder in) {
         long flags = in.u64();
         long mask = in.u64();
         long id = in.hasRemaining() ? in.u64() : HEAD;
@@ -194,7 +194,7 @@ final class ImageHeaderMethods {
 
     private static ClassMethod timeSetter(String event) {
         return change("set_" + event + "_timestamp", (object, in) -> {
-            ClassMethods.requireExistence(object);
+            ClassMethodHelpers.requireExistence(object);
             OmapAccess.put(object, event + "_timestamp", TIME, object.now());
         });
     }

@@ -1,13 +1,13 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 import java.util.SortedMap;
@@ -34,14 +34,14 @@ final class ImageMetadataMethods {
                         (object, in, out) -> out.bytes(OmapAccess.getRaw(object, OmapAccess.key(PREFIX, in.bytes())))));
     }
 
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         OmapAccess.ListRequest asked = OmapAccess.ListRequest.decode(in);
         OmapAccess.ListRequest listing =
                 new OmapAccess.ListRequest(asked.after(), asked.max() == 0 ? DEFAULT_MAX : asked.max());
         OmapAccess.encode(listing.read(object, PREFIX), OmapAccess.STRING, out);
     }
 
-    private static void set(ClassContext object, Decoder in) {
+    private static void set(ClassMethodContext object, Decoder in) {
         SortedMap<Bytes, Bytes> values = new TreeMap<>();
         in.map(Decoder::name, Decoder::bytes).forEach((key, value) -> values.put(OmapAccess.key(PREFIX, key), value));
         object.setOmap(values);

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.osd.cls.ClassContext;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapAccess;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -24,7 +24,7 @@ record ImageSnapshot(
         Bytes name,
         long imageSize,
         int protection,
-        ParentLink parent,
+        ParentSpecAndOverlap parent,
         long flags,
         SnapshotNamespace namespace,
         Instant created,
@@ -52,18 +52,18 @@ record ImageSnapshot(
         return String.format("%016x", id);
     }
 
-    static @Nullable ImageSnapshot find(ClassContext object, long id) {
+    static @Nullable ImageSnapshot find(ClassMethodContext object, long id) {
         return OmapAccess.find(object, key(id), CODEC);
     }
 
-    static ImageSnapshot get(ClassContext object, long id) {
+    static ImageSnapshot get(ClassMethodContext object, long id) {
         return OmapAccess.get(object, key(id), CODEC);
     }
 
     /**
      * Returns all snapshots, the oldest first. Do not collect them: a decoded one can take 17 times its stored size.
      */
-    static Stream<ImageSnapshot> all(ClassContext object) {
+    static Stream<ImageSnapshot> all(ClassMethodContext object) {
         return OmapAccess.values(object, PREFIX, CODEC);
     }
 
@@ -71,10 +71,10 @@ record ImageSnapshot(
      * Stores the snapshot in the image header. A snapshot in the legacy format names its own parent image. That parent
      * is moved to the header, where all snapshots share it, and the snapshot keeps only its overlap.
      */
-    void store(ClassContext object) {
+    void store(ClassMethodContext object) {
         ImageSnapshot stored = this;
         if (parent.image().exists()) {
-            if (!ParentLink.of(object).image().exists()) {
+            if (!ParentSpecAndOverlap.of(object).image().exists()) {
                 parent.withOverlap(null).store(object);
             }
             stored = withParentOverlap(parent.overlap());
@@ -112,7 +112,16 @@ record ImageSnapshot(
      */
     ImageSnapshot withParentOverlap(@Nullable Long overlap) {
         return new ImageSnapshot(
-                id, name, imageSize, protection, ParentLink.NONE, flags, namespace, created, children, overlap);
+                id,
+                name,
+                imageSize,
+                protection,
+                ParentSpecAndOverlap.NONE,
+                flags,
+                namespace,
+                created,
+                children,
+                overlap);
     }
 
     /** Writes the snapshot's description for clients. Ceph: cls::rbd::SnapshotInfo. */
@@ -129,7 +138,7 @@ record ImageSnapshot(
             o.u64(id).bytes(name).u64(imageSize).u8(protection).u64(flags);
             namespace.encode(o);
             o.time(created).u32(children);
-            ParentLink.encodeOverlap(parentOverlap, o);
+            ParentSpecAndOverlap.encodeOverlap(parentOverlap, o);
         });
     }
 
@@ -143,7 +152,8 @@ record ImageSnapshot(
             if (old) {
                 body.u64(); // features, which nothing uses
             }
-            ParentLink parent = old && version >= 2 ? body.get(ParentLink.CODEC) : ParentLink.NONE;
+            ParentSpecAndOverlap parent =
+                    old && version >= 2 ? body.get(ParentSpecAndOverlap.CODEC) : ParentSpecAndOverlap.NONE;
             return new ImageSnapshot(
                     id,
                     name,
@@ -154,7 +164,7 @@ record ImageSnapshot(
                     version >= 5 ? SnapshotNamespace.decode(body) : new SnapshotNamespace.User(),
                     version >= 6 ? body.time() : Instant.EPOCH,
                     version >= 7 ? body.i32() : 0,
-                    version >= 8 ? ParentLink.decodeOverlap(body) : null);
+                    version >= 8 ? ParentSpecAndOverlap.decodeOverlap(body) : null);
         });
     }
 }

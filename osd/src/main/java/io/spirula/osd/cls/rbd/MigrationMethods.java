@@ -1,15 +1,15 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 
@@ -31,7 +31,7 @@ final class MigrationMethods {
                 change("migration_remove", MigrationMethods::end));
     }
 
-    private static void start(ClassContext object, Decoder in) {
+    private static void start(ClassMethodContext object, Decoder in) {
         MigrationSpec migration = in.get(MigrationSpec.CODEC);
         require(OmapAccess.raw(object, Bytes.of(KEY)) == null, Errno.EEXIST);
         Long features = ImageFeatures.find(object);
@@ -50,31 +50,31 @@ final class MigrationMethods {
     /**
      * Returns whether a format 1 header starts with the magic text of a migrating image.
      *
-     * @throws ClassException with ENXIO if the object is not such a header
+     * @throws ClassMethodException with ENXIO if the object is not such a header
      */
-    private static boolean isOldHeaderMarked(ClassContext object) {
+    private static boolean isOldHeaderMarked(ClassMethodContext object) {
         String text = object.read(0, OLD_HEADER_TEXT.length() + 1).utf8();
         return switch (text) {
             case Format1Header.TEXT + "\0" -> false;
             case OLD_HEADER_TEXT + "\0" -> true;
-            default -> throw new ClassException(Errno.ENXIO);
+            default -> throw new ClassMethodException(Errno.ENXIO);
         };
     }
 
-    private static MigrationSpec read(ClassContext object) {
+    private static MigrationSpec read(ClassMethodContext object) {
         Long features = ImageFeatures.find(object);
         boolean marked = features == null ? isOldHeaderMarked(object) : (features & ImageFeatures.MIGRATING) != 0;
         require(marked, Errno.EINVAL);
         return OmapAccess.get(object, KEY, MigrationSpec.CODEC);
     }
 
-    private static void setState(ClassContext object, Decoder in) {
+    private static void setState(ClassMethodContext object, Decoder in) {
         int state = in.u8();
         Bytes description = in.name();
         OmapAccess.put(object, KEY, MigrationSpec.CODEC, read(object).withState(state, description));
     }
 
-    private static void end(ClassContext object, Decoder in) {
+    private static void end(ClassMethodContext object, Decoder in) {
         Long features = ImageFeatures.find(object);
         if (features == null) {
             require(isOldHeaderMarked(object), Errno.EINVAL);

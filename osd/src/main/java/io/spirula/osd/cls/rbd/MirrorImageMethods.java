@@ -3,18 +3,18 @@ package io.spirula.osd.cls.rbd;
 import static io.spirula.osd.cls.ClassMethod.Flag.PROMOTE;
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodException;
 import io.spirula.osd.cls.OmapAccess;
 import java.time.Instant;
 import java.util.List;
@@ -66,25 +66,25 @@ final class MirrorImageMethods {
                         (object, in) -> OmapAccess.removeAny(object, OmapAccess.key(ASSIGNMENT, in.name()))));
     }
 
-    private static MirrorImage get(ClassContext object, Bytes id) {
+    private static MirrorImage get(ClassMethodContext object, Bytes id) {
         return OmapAccess.get(object, OmapAccess.key(IMAGE, id), MirrorImage.CODEC);
     }
 
     /** Returns whether an image with a global id is mirrored now. */
-    static boolean isEnabled(ClassContext object, Bytes globalId) {
+    static boolean isEnabled(ClassMethodContext object, Bytes globalId) {
         Bytes id = OmapAccess.find(object, OmapAccess.key(GLOBAL, globalId), OmapAccess.STRING);
         MirrorImage image = id == null ? null : OmapAccess.find(object, OmapAccess.key(IMAGE, id), MirrorImage.CODEC);
         return image != null && image.state() == MirrorImage.ENABLED;
     }
 
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         out.map(
                 OmapAccess.ListRequest.decode(in).read(object, IMAGE, MirrorImage.CODEC),
                 (id, o) -> o.bytes(id),
                 (image, o) -> o.bytes(image.globalId()));
     }
 
-    private static void set(ClassContext object, Decoder in) {
+    private static void set(ClassMethodContext object, Decoder in) {
         Bytes id = in.name();
         MirrorImage image = in.get(MirrorImage.CODEC);
         Bytes globalKey = OmapAccess.key(GLOBAL, image.globalId());
@@ -99,7 +99,7 @@ final class MirrorImageMethods {
         OmapAccess.put(object, globalKey, OmapAccess.STRING, id);
     }
 
-    private static void remove(ClassContext object, Decoder in) {
+    private static void remove(ClassMethodContext object, Decoder in) {
         Bytes id = in.name();
         MirrorImage image = get(object, id);
         require(image.state() == MirrorImage.DISABLING, Errno.EBUSY);
@@ -111,11 +111,11 @@ final class MirrorImageMethods {
         if (snapshot.namespace() instanceof SnapshotNamespace.Mirror mirror) {
             return mirror;
         }
-        throw new ClassException(Errno.EINVAL);
+        throw new ClassMethodException(Errno.EINVAL);
     }
 
     /** Removes a peer from a mirror snapshot, because the peer no longer needs it. */
-    private static void unlinkPeer(ClassContext object, Decoder in) {
+    private static void unlinkPeer(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         Bytes peer = in.name();
         ImageSnapshot snapshot = ImageSnapshot.get(object, id);
@@ -124,7 +124,7 @@ final class MirrorImageMethods {
         snapshot.withName(mirror.withoutPeer(peer), snapshot.name()).store(object);
     }
 
-    private static void setProgress(ClassContext object, Decoder in) {
+    private static void setProgress(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         boolean complete = in.bool();
         long objects = in.u64();
@@ -133,21 +133,21 @@ final class MirrorImageMethods {
         snapshot.withName(changed, snapshot.name()).store(object);
     }
 
-    private static void listInstances(ClassContext object, Decoder in, Encoder out) {
+    private static void listInstances(ClassMethodContext object, Decoder in, Encoder out) {
         List<Bytes> names = OmapAccess.pairs(object, INSTANCE)
                 .map(pair -> OmapAccess.name(INSTANCE, pair.getKey()))
                 .toList();
         out.list(names, (name, o) -> o.bytes(name));
     }
 
-    private static void listAssignments(ClassContext object, Decoder in, Encoder out) {
+    private static void listAssignments(ClassMethodContext object, Decoder in, Encoder out) {
         OmapAccess.encode(
                 OmapAccess.ListRequest.decode(in).read(object, ASSIGNMENT, InstanceAssignment.CODEC),
                 InstanceAssignment.CODEC,
                 out);
     }
 
-    private static void assign(ClassContext object, Decoder in) {
+    private static void assign(ClassMethodContext object, Decoder in) {
         Bytes globalId = in.name();
         OmapAccess.put(
                 object,

@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.found;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.found;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapAccess;
 import java.time.Instant;
 import java.util.List;
@@ -55,23 +55,23 @@ final class MirrorPoolMethods {
     /**
      * Returns the pool's mirror UUID.
      *
-     * @throws io.spirula.osd.cls.ClassException with the errno {@code otherwise} if the pool has none
+     * @throws io.spirula.osd.cls.ClassMethodException with the errno {@code otherwise} if the pool has none
      */
-    private static Bytes uuid(ClassContext object, int otherwise) {
+    private static Bytes uuid(ClassMethodContext object, int otherwise) {
         return found(OmapAccess.raw(object, UUID), otherwise);
     }
 
-    private static boolean isEnabled(ClassContext object) {
+    private static boolean isEnabled(ClassMethodContext object) {
         return OmapAccess.getOr(object, MODE, OmapAccess.U32, DISABLED) != DISABLED;
     }
 
-    private static void setUuid(ClassContext object, Decoder in) {
+    private static void setUuid(ClassMethodContext object, Decoder in) {
         Bytes uuid = in.name();
         require(!uuid.isEmpty() && !isEnabled(object), Errno.EINVAL);
         OmapAccess.putRaw(object, UUID, uuid);
     }
 
-    private static void setMode(ClassContext object, Decoder in) {
+    private static void setMode(ClassMethodContext object, Decoder in) {
         int mode = in.i32();
         require(mode >= DISABLED && mode <= INIT_ONLY, Errno.EINVAL);
         if (mode != DISABLED) {
@@ -88,18 +88,18 @@ final class MirrorPoolMethods {
     /**
      * Sets the remote namespace to which this namespace is mirrored. Fails with EINVAL if mirroring is already enabled.
      */
-    private static void setRemoteNamespace(ClassContext object, Decoder in) {
+    private static void setRemoteNamespace(ClassMethodContext object, Decoder in) {
         Bytes namespace = in.name();
         int mode = OmapAccess.getOr(object, MODE, OmapAccess.U32, DISABLED);
         require(mode == DISABLED || mode == INIT_ONLY, Errno.EINVAL);
         OmapAccess.put(object, REMOTE_NAMESPACE, OmapAccess.STRING, namespace);
     }
 
-    private static List<MirrorPeer> peers(ClassContext object) {
+    private static List<MirrorPeer> peers(ClassMethodContext object) {
         return OmapAccess.values(object, PEER, MirrorPeer.CODEC).toList();
     }
 
-    private static void store(ClassContext object, MirrorPeer peer) {
+    private static void store(ClassMethodContext object, MirrorPeer peer) {
         OmapAccess.put(object, OmapAccess.key(PEER, peer.uuid()), MirrorPeer.CODEC, peer);
     }
 
@@ -107,7 +107,7 @@ final class MirrorPoolMethods {
      * Implements {@code mirror_peer_ping}: records that another cluster's rbd-mirror daemon replicates this pool. Adds
      * that cluster as a peer if it is new.
      */
-    private static void ping(ClassContext object, Decoder in) {
+    private static void ping(ClassMethodContext object, Decoder in) {
         Bytes site = in.name();
         Bytes mirrorUuid = in.name();
         require(in.u8() == MirrorPeer.SEND, Errno.EINVAL);
@@ -115,7 +115,12 @@ final class MirrorPoolMethods {
         MirrorPeer peer = reporting(peers(object), site, mirrorUuid);
         if (peer == null) {
             peer = new MirrorPeer(
-                    ClassMethods.randomUuid(object), site, Bytes.EMPTY, MirrorPeer.SEND, mirrorUuid, Instant.EPOCH);
+                    ClassMethodHelpers.randomUuid(object),
+                    site,
+                    Bytes.EMPTY,
+                    MirrorPeer.SEND,
+                    mirrorUuid,
+                    Instant.EPOCH);
         }
         MirrorPeer reported = peer.reported(mirrorUuid, object.now());
         require(reported.isValid(), Errno.EINVAL);
@@ -143,7 +148,7 @@ final class MirrorPoolMethods {
         return peers.stream().filter(condition).findFirst().orElse(null);
     }
 
-    private static void addPeer(ClassContext object, Decoder in) {
+    private static void addPeer(ClassMethodContext object, Decoder in) {
         MirrorPeer peer = in.get(MirrorPeer.CODEC);
         require(isEnabled(object) && peer.isValid(), Errno.EINVAL);
         require(!peer.uuid().equals(uuid(object, Errno.ENOENT)), Errno.EINVAL);
@@ -157,17 +162,17 @@ final class MirrorPoolMethods {
         store(object, peer);
     }
 
-    private static MirrorPeer peer(ClassContext object, Bytes uuid) {
+    private static MirrorPeer peer(ClassMethodContext object, Bytes uuid) {
         return OmapAccess.get(object, OmapAccess.key(PEER, uuid), MirrorPeer.CODEC);
     }
 
-    private static void setClient(ClassContext object, Decoder in) {
+    private static void setClient(ClassMethodContext object, Decoder in) {
         Bytes uuid = in.name();
         Bytes client = in.name();
         store(object, peer(object, uuid).withClient(client));
     }
 
-    private static void setSite(ClassContext object, Decoder in) {
+    private static void setSite(ClassMethodContext object, Decoder in) {
         Bytes uuid = in.name();
         Bytes site = in.name();
         boolean taken = peers(object).stream()
@@ -176,7 +181,7 @@ final class MirrorPoolMethods {
         store(object, peer(object, uuid).withSite(site));
     }
 
-    private static void setDirection(ClassContext object, Decoder in) {
+    private static void setDirection(ClassMethodContext object, Decoder in) {
         Bytes uuid = in.name();
         int direction = in.u8();
         store(object, peer(object, uuid).withDirection(direction));

@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
-import io.spirula.osd.cls.ClassContext;
+import io.spirula.osd.cls.ClassMethodContext;
 import java.time.Instant;
 
 /**
@@ -52,7 +52,7 @@ record MirrorStatus(Bytes site, int state, Bytes description, Instant updated, b
                 in -> new DaemonInstance(in.get(EntityId.CODEC), in.get(EntityAddr.CODEC)));
 
         /** Returns the calling client, with the address type {@code any}, because its messenger protocol may change. */
-        static DaemonInstance caller(ClassContext object) {
+        static DaemonInstance caller(ClassMethodContext object) {
             return new DaemonInstance(object.caller(), object.callerAddress().withKind(EntityAddr.Kind.ANY));
         }
 
@@ -60,7 +60,7 @@ record MirrorStatus(Bytes site, int state, Bytes description, Instant updated, b
          * Returns whether this rbd-mirror instance is up, that is, whether it watches the object that holds its status
          * reports.
          */
-        boolean isUp(ClassContext object) {
+        boolean isUp(ClassMethodContext object) {
             return object.isWatchedBy(name, address);
         }
     }

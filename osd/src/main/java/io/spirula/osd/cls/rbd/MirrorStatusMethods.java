@@ -3,16 +3,16 @@ package io.spirula.osd.cls.rbd;
 import static io.spirula.osd.cls.ClassMethod.Flag.PROMOTE;
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapAccess;
 import io.spirula.osd.cls.rbd.MirrorStatus.OnDiskStatus;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class MirrorStatusMethods {
     }
 
     /** Stores the mirror status that the caller reports for an image. Ignores it if the image is no longer mirrored. */
-    private static void set(ClassContext object, Decoder in) {
+    private static void set(ClassMethodContext object, Decoder in) {
         Bytes globalId = in.name();
         MirrorStatus status = in.get(MirrorStatus.CODEC);
         if (!MirrorImageMethods.isEnabled(object, globalId)) {
@@ -64,7 +64,7 @@ final class MirrorStatusMethods {
     }
 
     /** Removes an image's local and remote mirror statuses. */
-    static void remove(ClassContext object, Bytes globalId) {
+    static void remove(ClassMethodContext object, Bytes globalId) {
         List<Bytes> keys = new ArrayList<>(List.of(OmapAccess.key(LOCAL, globalId)));
         OmapAccess.pairs(object, remotePrefix(globalId)).forEach(pair -> keys.add(pair.getKey()));
         if (object.exists()) {
@@ -72,15 +72,15 @@ final class MirrorStatusMethods {
         }
     }
 
-    private static MirrorStatus current(ClassContext object, Bytes site, Bytes value) {
-        OnDiskStatus stored = ClassContext.stored(OnDiskStatus.CODEC, value);
+    private static MirrorStatus current(ClassMethodContext object, Bytes site, Bytes value) {
+        OnDiskStatus stored = ClassMethodContext.stored(OnDiskStatus.CODEC, value);
         MirrorStatus status = stored.status();
         boolean isUp = stored.reporter().isUp(object);
         return new MirrorStatus(site, status.state(), status.description(), status.updated(), isUp);
     }
 
     /** Returns the status of an image at each cluster. This cluster's is the first, if it has one. */
-    private static List<MirrorStatus> statuses(ClassContext object, Bytes globalId) {
+    private static List<MirrorStatus> statuses(ClassMethodContext object, Bytes globalId) {
         List<MirrorStatus> statuses = new ArrayList<>();
         Bytes local = OmapAccess.raw(object, OmapAccess.key(LOCAL, globalId));
         if (local != null) {
@@ -107,13 +107,13 @@ final class MirrorStatusMethods {
         });
     }
 
-    private static void get(ClassContext object, Decoder in, Encoder out) {
+    private static void get(ClassMethodContext object, Decoder in, Encoder out) {
         List<MirrorStatus> statuses = statuses(object, in.name());
         require(!statuses.isEmpty(), Errno.ENOENT);
         encode(statuses, out);
     }
 
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         SortedMap<Bytes, MirrorImage> images =
                 OmapAccess.ListRequest.decode(in).read(object, MirrorImageMethods.IMAGE, MirrorImage.CODEC);
         OmapAccess.encode(images, MirrorImage.CODEC, out);
@@ -127,7 +127,7 @@ final class MirrorStatusMethods {
      * Counts the mirrored images in each state, for {@code rbd mirror pool status}. The input lists the peers to
      * consider.
      */
-    private static void summarize(ClassContext object, Decoder in, Encoder out) {
+    private static void summarize(ClassMethodContext object, Decoder in, Encoder out) {
         List<MirrorPeer> peers = in.hasRemaining() ? in.list(MirrorPeer.CODEC::decode) : List.of();
         Set<Bytes> receivers = new HashSet<>();
         Set<Integer> directions = new HashSet<>();
@@ -176,11 +176,11 @@ final class MirrorStatusMethods {
         return state == null ? MirrorStatus.UNKNOWN : state;
     }
 
-    private static void removeDown(ClassContext object) {
+    private static void removeDown(ClassMethodContext object) {
         List<Bytes> down = new ArrayList<>();
         for (String prefix : List.of(LOCAL, REMOTE)) {
             for (Map.Entry<Bytes, Bytes> pair : OmapAccess.pairs(object, prefix).toList()) {
-                OnDiskStatus stored = ClassContext.stored(OnDiskStatus.CODEC, pair.getValue());
+                OnDiskStatus stored = ClassMethodContext.stored(OnDiskStatus.CODEC, pair.getValue());
                 if (!stored.reporter().isUp(object)) {
                     down.add(pair.getKey());
                 }
@@ -191,13 +191,13 @@ final class MirrorStatusMethods {
         }
     }
 
-    private static void getInstance(ClassContext object, Decoder in, Encoder out) {
+    private static void getInstance(ClassMethodContext object, Decoder in, Encoder out) {
         OnDiskStatus stored = OmapAccess.get(object, OmapAccess.key(LOCAL, in.bytes()), OnDiskStatus.CODEC);
         require(stored.reporter().isUp(object), Errno.ESTALE);
         out.put(MirrorStatus.DaemonInstance.CODEC, stored.reporter());
     }
 
-    private static void listInstances(ClassContext object, Decoder in, Encoder out) {
+    private static void listInstances(ClassMethodContext object, Decoder in, Encoder out) {
         OmapAccess.ListRequest asked = OmapAccess.ListRequest.decode(in);
         SortedMap<Bytes, MirrorStatus.DaemonInstance> found = new TreeMap<>();
         new OmapAccess.ListRequest(asked.after(), Long.MAX_VALUE)

@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -39,20 +39,20 @@ final class ObjectMapMethods {
     /**
      * Reads the rbd object map from the object's data.
      *
-     * @throws io.spirula.osd.cls.ClassException with ENOENT if there is none
+     * @throws io.spirula.osd.cls.ClassMethodException with ENOENT if there is none
      * @throws io.spirula.common.encoding.MalformedInput if it is damaged
      */
-    private static ObjectMap read(ClassContext object) {
+    private static ObjectMap read(ClassMethodContext object) {
         require(object.exists() && object.size() != 0, Errno.ENOENT);
         return ObjectMap.CODEC.fromBytes(object.read(0, 0));
     }
 
-    private static void store(ClassContext object, ObjectMap map) {
+    private static void store(ClassMethodContext object, ObjectMap map) {
         object.writeFull(ObjectMap.CODEC.toBytes(map));
     }
 
     /** Resizes an object map. Fails with ESTALE if objects beyond the new end still exist. */
-    private static void resize(ClassContext object, Decoder in) {
+    private static void resize(ClassMethodContext object, Decoder in) {
         long count = in.u64();
         int state = in.u8();
         require(Long.compareUnsigned(count, MOST_OBJECTS) <= 0, Errno.EINVAL);
@@ -66,12 +66,12 @@ final class ObjectMapMethods {
     /**
      * Sets the state of a range of objects in the object map. Reads and writes only the affected blocks and their CRCs.
      */
-    private static void update(ClassContext object, Decoder in) {
+    private static void update(ClassMethodContext object, Decoder in) {
         long from = in.u64();
         long to = in.u64();
         int state = in.u8();
         Integer expected = in.bool() ? in.u8() : null;
-        ClassMethods.requireExistence(object);
+        ClassMethodHelpers.requireExistence(object);
         long size = ObjectMap.decodeSize(new Decoder(object.read(0, ObjectMap.HEADER)));
         require(Long.compareUnsigned(from, to) < 0 && Long.compareUnsigned(to, size) <= 0, Errno.ERANGE);
 
@@ -112,7 +112,7 @@ final class ObjectMapMethods {
                         : old;
     }
 
-    private static void addSnapshot(ClassContext object, Decoder in) {
+    private static void addSnapshot(ClassMethodContext object, Decoder in) {
         ObjectMap map = read(object);
         if (map.replace(0, map.size(), old -> old == ObjectMap.EXISTS ? ObjectMap.EXISTS_CLEAN : old)) {
             store(object, map);
@@ -124,7 +124,7 @@ final class ObjectMapMethods {
      * object in the state EXISTS_CLEAN becomes EXISTS if the removed map has it as EXISTS, or is too short to contain
      * it.
      */
-    private static void removeSnapshot(ClassContext object, Decoder in) {
+    private static void removeSnapshot(ClassMethodContext object, Decoder in) {
         ObjectMap removed = in.get(ObjectMap.CODEC);
         ObjectMap map = read(object);
         boolean changed = false;

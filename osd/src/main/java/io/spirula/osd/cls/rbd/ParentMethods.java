@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,59 +28,59 @@ final class ParentMethods {
                 query("get_parent", ParentMethods::getWithoutNamespace),
                 change("set_parent", ParentMethods::setWithoutNamespace),
                 change("remove_parent", (object, in) -> detach(object, true)),
-                query("parent_get", (object, in, out) -> out.put(ParentImage.CODEC, parent(object))),
+                query("parent_get", (object, in, out) -> out.put(ParentSnapshotSpec.CODEC, parent(object))),
                 query("parent_overlap_get", ParentMethods::getOverlap),
                 change("parent_attach", ParentMethods::attach),
                 change("parent_detach", (object, in) -> detach(object, false)));
     }
 
-    private static void getWithoutNamespace(ClassContext object, Decoder in, Encoder out) {
+    private static void getWithoutNamespace(ClassMethodContext object, Decoder in, Encoder out) {
         long snapshot = in.u64();
-        ParentLink parent = ParentLink.NONE;
+        ParentSpecAndOverlap parent = ParentSpecAndOverlap.NONE;
         if (ImageFeatures.has(object, ImageFeatures.LAYERING)) {
-            parent = ParentLink.of(object);
+            parent = ParentSpecAndOverlap.of(object);
             require(parent.image().namespace().isEmpty(), Errno.EXDEV);
             if (snapshot != ImageHeaderMethods.HEAD) {
                 parent = parentOf(ImageSnapshot.find(object, snapshot), parent);
             }
         }
-        ParentImage image = parent.image();
+        ParentSnapshotSpec image = parent.image();
         out.u64(image.pool()).bytes(image.image()).u64(image.snapshot()).u64(parent.overlapOrZero());
     }
 
-    private static ParentLink parentOf(@Nullable ImageSnapshot snapshot, ParentLink head) {
+    private static ParentSpecAndOverlap parentOf(@Nullable ImageSnapshot snapshot, ParentSpecAndOverlap head) {
         if (snapshot == null) {
-            return ParentLink.NONE;
+            return ParentSpecAndOverlap.NONE;
         }
         if (snapshot.parent().image().exists()) {
             return snapshot.parent();
         }
         if (snapshot.parentOverlap() == null) {
-            return ParentLink.NONE;
+            return ParentSpecAndOverlap.NONE;
         }
         require(head.image().exists(), Errno.EINVAL);
         return head.withOverlap(snapshot.parentOverlap());
     }
 
-    private static ParentImage parent(ClassContext object) {
+    private static ParentSnapshotSpec parent(ClassMethodContext object) {
         if (!ImageFeatures.has(object, ImageFeatures.LAYERING)) {
-            return ParentImage.NONE;
+            return ParentSnapshotSpec.NONE;
         }
-        ParentLink head = ParentLink.find(object);
+        ParentSpecAndOverlap head = ParentSpecAndOverlap.find(object);
         return head != null
                 ? head.image()
                 : ImageSnapshot.all(object)
                         .map(snapshot -> snapshot.parent().image())
-                        .filter(ParentImage::exists)
-                        .reduce(ParentImage.NONE, (earlier, later) -> later);
+                        .filter(ParentSnapshotSpec::exists)
+                        .reduce(ParentSnapshotSpec.NONE, (earlier, later) -> later);
     }
 
-    private static void getOverlap(ClassContext object, Decoder in, Encoder out) {
+    private static void getOverlap(ClassMethodContext object, Decoder in, Encoder out) {
         long id = in.u64();
         Long overlap = null;
         if (ImageFeatures.has(object, ImageFeatures.LAYERING)) {
             if (id == ImageHeaderMethods.HEAD) {
-                overlap = ParentLink.of(object).overlap();
+                overlap = ParentSpecAndOverlap.of(object).overlap();
             } else {
                 ImageSnapshot snapshot = ImageSnapshot.get(object, id);
                 overlap = snapshot.parentOverlap() != null
@@ -88,16 +88,16 @@ final class ParentMethods {
                         : snapshot.parent().image().exists() ? snapshot.parent().overlap() : null;
             }
         }
-        ParentLink.encodeOverlap(overlap, out);
+        ParentSpecAndOverlap.encodeOverlap(overlap, out);
     }
 
-    private static void setWithoutNamespace(ClassContext object, Decoder in) {
-        ParentImage parent = new ParentImage(in.u64(), Bytes.EMPTY, in.name(), in.u64());
+    private static void setWithoutNamespace(ClassMethodContext object, Decoder in) {
+        ParentSnapshotSpec parent = new ParentSnapshotSpec(in.u64(), Bytes.EMPTY, in.name(), in.u64());
         attach(object, parent, in.u64(), false);
     }
 
-    private static void attach(ClassContext object, Decoder in) {
-        ParentImage parent = in.get(ParentImage.CODEC);
+    private static void attach(ClassMethodContext object, Decoder in) {
+        ParentSnapshotSpec parent = in.get(ParentSnapshotSpec.CODEC);
         attach(object, parent, in.u64(), in.hasRemaining() && in.bool());
     }
 
@@ -106,26 +106,26 @@ final class ParentMethods {
      *
      * @param again whether an existing parent may be replaced
      */
-    private static void attach(ClassContext object, ParentImage parent, long parentSize, boolean again) {
-        ClassMethods.requireExistence(object);
+    private static void attach(ClassMethodContext object, ParentSnapshotSpec parent, long parentSize, boolean again) {
+        ClassMethodHelpers.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.LAYERING);
         require(parent.exists() && parentSize != 0, Errno.EINVAL);
-        ParentLink old = ParentLink.find(object);
+        ParentSpecAndOverlap old = ParentSpecAndOverlap.find(object);
         boolean free = old == null || old.overlap() == null && old.image().equals(parent);
         require(free || again, Errno.EEXIST);
         long size = ImageHeaderMethods.size(object);
         long overlap = Long.compareUnsigned(parentSize, size) < 0 ? parentSize : size;
-        new ParentLink(parent, overlap).store(object);
+        new ParentSpecAndOverlap(parent, overlap).store(object);
     }
 
     /**
      * Detaches an image from its parent, as a flatten does. Its snapshots keep the parent unless the image has the
      * deep-flatten feature.
      */
-    private static void detach(ClassContext object, boolean withoutNamespace) {
-        ClassMethods.requireExistence(object);
+    private static void detach(ClassMethodContext object, boolean withoutNamespace) {
+        ClassMethodHelpers.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.LAYERING);
-        ParentLink parent = ParentLink.of(object);
+        ParentSpecAndOverlap parent = ParentSpecAndOverlap.of(object);
         require(!withoutNamespace || parent.image().namespace().isEmpty(), Errno.EXDEV);
         require(parent.overlap() != null, Errno.ENOENT);
         Stream<ImageSnapshot> children = ImageSnapshot.all(object).filter(ImageSnapshot::hasParent);
@@ -135,7 +135,7 @@ final class ParentMethods {
             parent.withOverlap(null).store(object);
             return;
         }
-        OmapAccess.removeAny(object, ParentLink.KEY);
+        OmapAccess.removeAny(object, ParentSpecAndOverlap.KEY);
         ImageFeatures.setOperations(object, 0, ImageFeatures.CLONE_CHILD);
     }
 }

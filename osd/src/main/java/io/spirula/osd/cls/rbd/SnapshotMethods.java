@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.ClassMethodContext;
+import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -51,7 +51,7 @@ final class SnapshotMethods {
     }
 
     /** Returns the snap context for writes to the image's data objects: the ids of all snapshots, the newest first. */
-    private static void context(ClassContext object, Decoder in, Encoder out) {
+    private static void context(ClassMethodContext object, Decoder in, Encoder out) {
         List<Long> ids = new ArrayList<>();
         OmapAccess.pairs(object, ImageSnapshot.PREFIX)
                 .map(pair ->
@@ -60,17 +60,17 @@ final class SnapshotMethods {
         out.u64(OmapAccess.get(object, SEQUENCE, OmapAccess.U64)).list(ids.reversed(), (id, o) -> o.u64(id));
     }
 
-    private static ImageSnapshot named(ClassContext object, Decoder in) {
+    private static ImageSnapshot named(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         require(id != ImageHeaderMethods.HEAD, Errno.EINVAL);
         return ImageSnapshot.get(object, id);
     }
 
-    static long limit(ClassContext object) {
+    static long limit(ClassMethodContext object) {
         return OmapAccess.getOr(object, LIMIT, OmapAccess.U64, UNLIMITED);
     }
 
-    private static void add(ClassContext object, Decoder in) {
+    private static void add(ClassMethodContext object, Decoder in) {
         Bytes name = in.name();
         long id = in.u64();
         SnapshotNamespace namespace = in.hasRemaining() ? SnapshotNamespace.decode(in) : new SnapshotNamespace.User();
@@ -81,7 +81,7 @@ final class SnapshotMethods {
         long size = ImageHeaderMethods.size(object);
         long flags = ImageHeaderMethods.flags(object);
         checkNewSnapshot(object, id, name, namespace);
-        ParentLink parent = ParentLink.of(object);
+        ParentSpecAndOverlap parent = ParentSpecAndOverlap.of(object);
         if (namespace instanceof SnapshotNamespace.Trash) {
             ImageFeatures.setOperations(object, ImageFeatures.SNAPSHOT_TRASH, ImageFeatures.SNAPSHOT_TRASH);
         }
@@ -91,7 +91,7 @@ final class SnapshotMethods {
         snapshot.store(object);
     }
 
-    private static void checkNewSnapshot(ClassContext object, long id, Bytes name, SnapshotNamespace namespace) {
+    private static void checkNewSnapshot(ClassMethodContext object, long id, Bytes name, SnapshotNamespace namespace) {
         long limit = limit(object);
         long count = 0;
         for (Iterator<ImageSnapshot> i = ImageSnapshot.all(object).iterator(); i.hasNext(); ) {
@@ -102,7 +102,7 @@ final class SnapshotMethods {
         }
     }
 
-    private static void remove(ClassContext object, Decoder in) {
+    private static void remove(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         ImageSnapshot snapshot = ImageSnapshot.get(object, id);
         require(snapshot.protection() == ImageSnapshot.UNPROTECTED && snapshot.children() == 0, Errno.EBUSY);
@@ -113,12 +113,12 @@ final class SnapshotMethods {
             othersHaveParent |= other.id() != id && other.hasParent();
             othersAreInTrash |= other.id() != id && other.namespace() instanceof SnapshotNamespace.Trash;
         }
-        ParentLink parent = ParentLink.of(object);
+        ParentSpecAndOverlap parent = ParentSpecAndOverlap.of(object);
         boolean hasParent = parent.image().exists();
         boolean headHasParent = hasParent && parent.overlap() != null;
         OmapAccess.remove(object, ImageSnapshot.key(id));
         if (hasParent && !headHasParent && !othersHaveParent) {
-            OmapAccess.removeAny(object, ParentLink.KEY);
+            OmapAccess.removeAny(object, ParentSpecAndOverlap.KEY);
         }
         long ended = othersHaveParent || headHasParent ? 0 : ImageFeatures.CLONE_CHILD;
         if (!othersAreInTrash) {
@@ -129,7 +129,7 @@ final class SnapshotMethods {
         }
     }
 
-    private static void rename(ClassContext object, Decoder in) {
+    private static void rename(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         Bytes name = in.name();
         boolean exists = ImageSnapshot.all(object)
@@ -142,32 +142,32 @@ final class SnapshotMethods {
     }
 
     /** Moves a snapshot that clones still use to the trash namespace, which frees its name. */
-    private static void moveToTrash(ClassContext object, Decoder in) {
+    private static void moveToTrash(ClassMethodContext object, Decoder in) {
         ImageSnapshot snapshot = ImageSnapshot.get(object, in.u64());
         require(snapshot.protection() == ImageSnapshot.UNPROTECTED, Errno.EBUSY);
         require(!(snapshot.namespace() instanceof SnapshotNamespace.Trash), Errno.EEXIST);
         ImageFeatures.setOperations(object, ImageFeatures.SNAPSHOT_TRASH, ImageFeatures.SNAPSHOT_TRASH);
         int type = snapshot.namespace().type();
-        snapshot.withName(new SnapshotNamespace.Trash(snapshot.name(), type), ClassMethods.randomUuid(object))
+        snapshot.withName(new SnapshotNamespace.Trash(snapshot.name(), type), ClassMethodHelpers.randomUuid(object))
                 .store(object);
     }
 
-    private static void getProtection(ClassContext object, Decoder in, Encoder out) {
+    private static void getProtection(ClassMethodContext object, Decoder in, Encoder out) {
         int protection = named(object, in).protection();
         require(protection < ImageSnapshot.PROTECTIONS, Errno.EIO);
         out.u8(protection);
     }
 
-    private static void setProtection(ClassContext object, Decoder in) {
+    private static void setProtection(ClassMethodContext object, Decoder in) {
         long id = in.u64();
         int protection = in.u8();
-        ClassMethods.requireExistence(object);
+        ClassMethodHelpers.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.LAYERING);
         require(id != ImageHeaderMethods.HEAD && protection < ImageSnapshot.PROTECTIONS, Errno.EINVAL);
         ImageSnapshot.get(object, id).withProtection(protection).store(object);
     }
 
-    private static void setLimit(ClassContext object, Decoder in) {
+    private static void setLimit(ClassMethodContext object, Decoder in) {
         long limit = in.u64();
         if (limit == UNLIMITED) {
             OmapAccess.remove(object, Bytes.of(LIMIT));

@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.refcount;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.inStruct;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.inStruct;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
@@ -45,15 +45,15 @@ public final class RefcountClass implements ObjectClass {
      * @param implicit whether an object without that xattr counts as having one wildcard reference, which matches any
      *     tag
      */
-    private static ObjectRefcount stored(ClassContext object, boolean implicit) {
+    private static ObjectRefcount stored(ClassMethodContext object, boolean implicit) {
         require(object.existed(), Errno.ENOENT);
         Bytes value = object.attribute(ATTRIBUTE);
         return value == null
                 ? ObjectRefcount.of(implicit ? List.of(IMPLICIT) : List.of())
-                : ClassContext.stored(ObjectRefcount.CODEC, value);
+                : ClassMethodContext.stored(ObjectRefcount.CODEC, value);
     }
 
-    private static void store(ClassContext object, ObjectRefcount references) {
+    private static void store(ClassMethodContext object, ObjectRefcount references) {
         if (references.tags().isEmpty()) {
             object.remove();
         } else {
@@ -62,13 +62,13 @@ public final class RefcountClass implements ObjectClass {
     }
 
     /** Adds a reference with the given tag to the object. Ceph: cls_refcount_get_op. */
-    private static void get(ClassContext object, Bytes tag, boolean implicit) {
+    private static void get(ClassMethodContext object, Bytes tag, boolean implicit) {
         ObjectRefcount references = stored(object, implicit);
         references.tags().add(tag);
         store(object, references);
     }
 
-    private static void put(ClassContext object, Bytes tag, boolean implicit) {
+    private static void put(ClassMethodContext object, Bytes tag, boolean implicit) {
         ObjectRefcount references = stored(object, implicit);
         require(!references.tags().isEmpty(), Errno.EINVAL);
         Bytes removed = implicit && !references.tags().contains(tag) ? IMPLICIT : tag;
@@ -77,7 +77,7 @@ public final class RefcountClass implements ObjectClass {
         }
     }
 
-    private static void read(ClassContext object, Decoder in, Encoder out) {
+    private static void read(ClassMethodContext object, Decoder in, Encoder out) {
         ObjectRefcount references = stored(object, in.struct(1, (body, version) -> body.bool()));
         out.struct(1, 1, o -> o.list(references.tags(), OmapAccess.STRING::encode));
     }

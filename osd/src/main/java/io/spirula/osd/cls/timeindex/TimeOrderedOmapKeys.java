@@ -2,7 +2,7 @@ package io.spirula.osd.cls.timeindex;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.osd.cls.ClassContext;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapPage;
 import java.time.Instant;
 import java.util.Locale;
@@ -38,7 +38,7 @@ public final class TimeOrderedOmapKeys {
          * Reads up to {@code most} omap entries from the marker or start time on. The caller must cut off entries past
          * the end time.
          */
-        public OmapPage read(ClassContext object, int most) {
+        public OmapPage read(ClassMethodContext object, int most) {
             return object.omap(marker.isEmpty() ? of(from) : marker, PREFIX, Math.min(most, MOST_ENTRIES));
         }
 

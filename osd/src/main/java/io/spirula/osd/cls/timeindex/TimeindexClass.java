@@ -1,17 +1,17 @@
 package io.spirula.osd.cls.timeindex;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.inStruct;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.inStruct;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapPage;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +66,7 @@ public final class TimeindexClass implements ObjectClass {
         }
     }
 
-    private static void add(ClassContext object, Decoder in) {
+    private static void add(ClassMethodContext object, Decoder in) {
         SortedMap<Bytes, Bytes> pairs = new TreeMap<>();
         for (Entry e : in.list(Entry.CODEC::decode)) {
             pairs.put(Bytes.concat(List.of(TimeOrderedOmapKeys.of(e.time), e.extension)), e.value);
@@ -76,7 +76,7 @@ public final class TimeindexClass implements ObjectClass {
         }
     }
 
-    private static void list(ClassContext object, Decoder in, Encoder out) {
+    private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         TimeOrderedOmapKeys.ListRequest asked = TimeOrderedOmapKeys.ListRequest.decode(in);
         OmapPage page = asked.read(object, asked.max() < 0 ? TimeOrderedOmapKeys.MOST_ENTRIES : asked.max())
                 .until(asked.ends());
@@ -94,7 +94,7 @@ public final class TimeindexClass implements ObjectClass {
      * Removes one batch of entries in a range of times, or of markers if these are not empty. Clients repeat the call
      * until it fails with ENODATA. Ceph: cls_timeindex_trim_op.
      */
-    private static void trim(ClassContext object, Decoder in) {
+    private static void trim(ClassMethodContext object, Decoder in) {
         Instant fromTime = in.time();
         Instant toTime = in.time();
         Bytes fromMarker = in.bytes();

@@ -2,19 +2,19 @@ package io.spirula.osd.cls.user;
 
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.inStruct;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.inStruct;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethod.Result;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapAccess;
 import io.spirula.osd.cls.OmapPage;
@@ -55,16 +55,18 @@ public final class UserClass implements ObjectClass {
                 new ClassMethod("reset_user_stats2", Set.of(READ, WRITE), UserClass::resetStatsPage));
     }
 
-    private static UserHeader header(ClassContext object) {
+    private static UserStatsOmapHeader header(ClassMethodContext object) {
         Bytes header = object.omapHeader();
-        return header.isEmpty() ? UserHeader.NONE : ClassContext.stored(UserHeader.CODEC, header);
+        return header.isEmpty()
+                ? UserStatsOmapHeader.NONE
+                : ClassMethodContext.stored(UserStatsOmapHeader.CODEC, header);
     }
 
-    private static void store(ClassContext object, UserHeader header) {
-        object.setOmapHeader(UserHeader.CODEC.toBytes(header));
+    private static void store(ClassMethodContext object, UserStatsOmapHeader header) {
+        object.setOmapHeader(UserStatsOmapHeader.CODEC.toBytes(header));
     }
 
-    private static @Nullable BucketEntry entry(ClassContext object, Bytes name) {
+    private static @Nullable BucketEntry entry(ClassMethodContext object, Bytes name) {
         require(!name.isEmpty(), Errno.EINVAL);
         return OmapAccess.find(object, name, BucketEntry.CODEC);
     }
@@ -77,11 +79,11 @@ public final class UserClass implements ObjectClass {
      * Adds buckets to the user's list if the request's add flag is set, or else updates the statistics of listed
      * buckets. Ceph: cls_user_set_buckets_op.
      */
-    private static void setBuckets(ClassContext object, Decoder in) {
+    private static void setBuckets(ClassMethodContext object, Decoder in) {
         List<BucketEntry> entries = in.list(BucketEntry.CODEC::decode);
         boolean add = in.bool();
         Instant time = in.time();
-        UserHeader header = header(object);
+        UserStatsOmapHeader header = header(object);
         UserStats total = header.stats();
         SortedMap<Bytes, Bytes> changed = new TreeMap<>();
         for (BucketEntry given : entries) {
@@ -102,25 +104,27 @@ public final class UserClass implements ObjectClass {
         if (!changed.isEmpty()) {
             object.setOmap(changed);
         }
-        store(object, new UserHeader(total, header.synced(), later(header.updated(), time)));
+        store(object, new UserStatsOmapHeader(total, header.synced(), later(header.updated(), time)));
     }
 
-    private static void completeSync(ClassContext object, Decoder in) {
+    private static void completeSync(ClassMethodContext object, Decoder in) {
         Instant time = in.time();
-        UserHeader header = header(object);
-        store(object, new UserHeader(header.stats(), later(header.synced(), time), header.updated()));
+        UserStatsOmapHeader header = header(object);
+        store(object, new UserStatsOmapHeader(header.stats(), later(header.synced(), time), header.updated()));
     }
 
-    private static void removeBucket(ClassContext object, Decoder in) {
+    private static void removeBucket(ClassMethodContext object, Decoder in) {
         UserBucket bucket = in.get(UserBucket.CODEC);
-        UserHeader header = header(object);
+        UserStatsOmapHeader header = header(object);
         BucketEntry entry = entry(object, bucket.name());
         if (entry == null) {
             return;
         }
         OmapAccess.remove(object, bucket.name());
         if (entry.counted()) {
-            store(object, new UserHeader(header.stats().minus(entry.stats()), header.synced(), header.updated()));
+            store(
+                    object,
+                    new UserStatsOmapHeader(header.stats().minus(entry.stats()), header.synced(), header.updated()));
         }
     }
 
@@ -132,7 +136,7 @@ public final class UserClass implements ObjectClass {
      */
     private record ListBucketsRequest(Bytes marker, int max, Bytes end) {}
 
-    private static void listBuckets(ClassContext object, Decoder in, Encoder out) {
+    private static void listBuckets(ClassMethodContext object, Decoder in, Encoder out) {
         ListBucketsRequest asked = in.struct(
                 2,
                 (body, version) ->
@@ -155,19 +159,20 @@ public final class UserClass implements ObjectClass {
                 o -> o.list(entries, BucketEntry.CODEC::encode).bytes(marker).bool(page.more()));
     }
 
-    private static void getHeader(ClassContext object, Decoder in, Encoder out) {
+    private static void getHeader(ClassMethodContext object, Decoder in, Encoder out) {
         in.struct(1, (body, version) -> version);
-        out.struct(1, 1, o -> o.put(UserHeader.CODEC, header(object)));
+        out.struct(1, 1, o -> o.put(UserStatsOmapHeader.CODEC, header(object)));
     }
 
     private static UserStats sum(OmapPage page) {
         return page.pairs().values().stream()
-                .map(value -> ClassContext.stored(BucketEntry.CODEC, value).stats())
+                .map(value ->
+                        ClassMethodContext.stored(BucketEntry.CODEC, value).stats())
                 .reduce(UserStats.NONE, UserStats::plus);
     }
 
     /** Computes the user's statistics from those of the buckets. */
-    private static void resetStats(ClassContext object, Decoder in) {
+    private static void resetStats(ClassMethodContext object, Decoder in) {
         Instant time = in.time();
         OmapPage page = object.omap(Bytes.EMPTY, Bytes.EMPTY, MOST_ENTRIES);
         UserStats total = sum(page);
@@ -175,14 +180,14 @@ public final class UserClass implements ObjectClass {
             page = object.omap(page.pairs().lastKey(), Bytes.EMPTY, MOST_ENTRIES);
             total = total.plus(sum(page));
         }
-        store(object, new UserHeader(total, Instant.EPOCH, time));
+        store(object, new UserStatsOmapHeader(total, Instant.EPOCH, time));
     }
 
     /**
      * Computes the statistics of one page of buckets, and stores them as the user's if it is the last page. As in Ceph
      * 16, this ignores the sum of earlier pages that the client sends.
      */
-    private static Result resetStatsPage(ClassContext object, Bytes input) {
+    private static Result resetStatsPage(ClassMethodContext object, Bytes input) {
         record Page(Instant time, Bytes marker) {}
         Page asked = new Decoder(input).struct(1, (in, version) -> {
             Page page = new Page(in.time(), in.bytes());
@@ -192,7 +197,7 @@ public final class UserClass implements ObjectClass {
         OmapPage page = object.omap(asked.marker, Bytes.EMPTY, MOST_ENTRIES);
         UserStats stats = sum(page);
         if (!page.more()) {
-            store(object, new UserHeader(stats, Instant.EPOCH, asked.time));
+            store(object, new UserStatsOmapHeader(stats, Instant.EPOCH, asked.time));
         }
         Encoder out = new Encoder();
         out.struct(

@@ -1,16 +1,16 @@
 package io.spirula.osd.cls.version;
 
-import static io.spirula.osd.cls.ClassMethods.change;
-import static io.spirula.osd.cls.ClassMethods.inStruct;
-import static io.spirula.osd.cls.ClassMethods.query;
-import static io.spirula.osd.cls.ClassMethods.require;
+import static io.spirula.osd.cls.ClassMethodHelpers.change;
+import static io.spirula.osd.cls.ClassMethodHelpers.inStruct;
+import static io.spirula.osd.cls.ClassMethodHelpers.query;
+import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ObjectClass;
 import java.util.Base64;
 import java.util.List;
@@ -73,29 +73,29 @@ public final class VersionClass implements ObjectClass {
         });
     }
 
-    private static Optional<ObjectVersion> stored(ClassContext object) {
+    private static Optional<ObjectVersion> stored(ClassMethodContext object) {
         return Optional.ofNullable(object.attribute(ATTRIBUTE))
-                .map(value -> ClassContext.stored(ObjectVersion.CODEC, value));
+                .map(value -> ClassMethodContext.stored(ObjectVersion.CODEC, value));
     }
 
-    private static void store(ClassContext object, ObjectVersion version) {
+    private static void store(ClassMethodContext object, ObjectVersion version) {
         object.setAttribute(ATTRIBUTE, ObjectVersion.CODEC.toBytes(version));
     }
 
-    private static void increment(ClassContext object, Decoder in) {
+    private static void increment(ClassMethodContext object, Decoder in) {
         List<Condition> conditions = conditions(in);
         ObjectVersion version = stored(object).orElseGet(() -> first(object));
         check(conditions, version);
         store(object, new ObjectVersion(version.number() + 1, version.tag()));
     }
 
-    private static ObjectVersion first(ClassContext object) {
+    private static ObjectVersion first(ClassMethodContext object) {
         byte[] random = new byte[TAG_BYTES];
         object.random().nextBytes(random);
         return new ObjectVersion(1, Bytes.of(Base64.getEncoder().encodeToString(random)));
     }
 
-    private static void read(ClassContext object, Decoder in, Encoder out) {
+    private static void read(ClassMethodContext object, Decoder in, Encoder out) {
         out.struct(1, 1, o -> o.put(ObjectVersion.CODEC, stored(object).orElse(ObjectVersion.NONE)));
     }
 

@@ -16,7 +16,7 @@ public interface BlockFile extends AutoCloseable {
     int BLOCK = 4096;
 
     /** The remaining bytes of a buffer, and their position in the file. */
-    record Transfer(long position, ByteBuffer buffer) {}
+    record BufferAtPosition(long position, ByteBuffer buffer) {}
 
     /** Writes the remaining bytes of {@code source}. */
     void write(long position, ByteBuffer source) throws IOException;
@@ -29,15 +29,15 @@ public interface BlockFile extends AutoCloseable {
     void read(long position, ByteBuffer target) throws IOException;
 
     /** Writes ranges that do not overlap, in any order. The buffers' positions are undefined afterwards. */
-    default void writeAll(List<Transfer> transfers) throws IOException {
-        for (Transfer one : transfers) {
+    default void writeAll(List<BufferAtPosition> transfers) throws IOException {
+        for (BufferAtPosition one : transfers) {
             write(one.position, one.buffer);
         }
     }
 
     /** Reads ranges in any order. The buffers' positions are undefined afterwards. */
-    default void readAll(List<Transfer> transfers) throws IOException {
-        for (Transfer one : transfers) {
+    default void readAll(List<BufferAtPosition> transfers) throws IOException {
+        for (BufferAtPosition one : transfers) {
             read(one.position, one.buffer);
         }
     }
@@ -54,9 +54,9 @@ public interface BlockFile extends AutoCloseable {
 
     /**
      * Starts loading the page at {@code position} into the page cache, and runs {@code arrived} when the disk has
-     * answered; see {@link PageCacheNotifier#await}. Returns false if that is not possible.
+     * answered; see {@link PageCacheReadNotifier#await}. Returns false if that is not possible.
      */
-    default boolean awaitCached(PageCacheNotifier waits, long position, Runnable arrived) {
+    default boolean awaitCached(PageCacheReadNotifier waits, long position, Runnable arrived) {
         return false;
     }
 

@@ -154,7 +154,7 @@ public final class BlockIo {
     /** Collects writes in a buffer, and passes them to the disk when it is full. */
     private final class WriteCoalescer {
         private final ByteBuffer buffer;
-        private final List<BlockFile.Transfer> transfers = new ArrayList<>();
+        private final List<BlockFile.BufferAtPosition> transfers = new ArrayList<>();
 
         // The start in the buffer and the position in the file of the bytes that no transfer has yet.
         private int runStart;
@@ -167,7 +167,7 @@ public final class BlockIo {
         void add(long position, Bytes data) throws IOException {
             ByteBuffer lent = asItIs(data);
             if (lent != null) {
-                transfers.add(new BlockFile.Transfer(position, lent));
+                transfers.add(new BlockFile.BufferAtPosition(position, lent));
                 return;
             }
             ByteBuffer source = PooledBuffer.view(data);
@@ -188,7 +188,7 @@ public final class BlockIo {
         private void endRun() {
             int length = buffer.position() - runStart;
             if (length > 0) {
-                transfers.add(new BlockFile.Transfer(runPosition, buffer.slice(runStart, length)));
+                transfers.add(new BlockFile.BufferAtPosition(runPosition, buffer.slice(runStart, length)));
             }
             runPosition += length;
             runStart += length;

@@ -18,7 +18,7 @@ public interface IoWorkers {
      * A handle to the store's commit thread, with which the reactor wakes the thread when there are transactions to
      * commit.
      */
-    interface CommitLoop {
+    interface CommitThreadHandle {
         /** Wakes the commit thread, so that it checks for work before its sleep has ended. */
         void wake();
     }
@@ -38,7 +38,7 @@ public interface IoWorkers {
      * @param step does the pending commit work, and returns the longest time in nanoseconds to sleep before the next
      *     call, or {@link #IDLE}
      */
-    CommitLoop loop(LongSupplier step);
+    CommitThreadHandle loop(LongSupplier step);
 
     /**
      * Blocks until {@code condition} holds. The writer threads and the commit thread call {@link #signal} when it may
@@ -63,7 +63,7 @@ public interface IoWorkers {
      * available.
      */
     @Nullable
-    PageCacheNotifier openWaits(Reactor reactor);
+    PageCacheReadNotifier openWaits(Reactor reactor);
 
     /** Stops the commit thread, and waits for all read and write tasks to finish. */
     void close();

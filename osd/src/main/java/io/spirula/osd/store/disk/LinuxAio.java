@@ -61,7 +61,8 @@ final class LinuxAio {
      *
      * @param start is added to each position
      */
-    static List<BlockFile.Transfer> transfer(int file, boolean writes, long start, List<BlockFile.Transfer> all) {
+    static List<BlockFile.BufferAtPosition> transfer(
+            int file, boolean writes, long start, List<BlockFile.BufferAtPosition> all) {
         LinuxAio aio = IDLE.poll();
         if (aio == null) {
             aio = new LinuxAio();
@@ -69,9 +70,9 @@ final class LinuxAio {
                 return all;
             }
         }
-        List<BlockFile.Transfer> left = new ArrayList<>(0);
+        List<BlockFile.BufferAtPosition> left = new ArrayList<>(0);
         for (int from = 0; from < all.size(); from += DEPTH) {
-            List<BlockFile.Transfer> some = all.subList(from, Math.min(all.size(), from + DEPTH));
+            List<BlockFile.BufferAtPosition> some = all.subList(from, Math.min(all.size(), from + DEPTH));
             int submitted = aio.submit(file, writes, start, some);
             left.addAll(some.subList(submitted, some.size()));
             aio.await(submitted, some, left);
@@ -80,7 +81,7 @@ final class LinuxAio {
         return left;
     }
 
-    private int submit(int file, boolean writes, long start, List<BlockFile.Transfer> some) {
+    private int submit(int file, boolean writes, long start, List<BlockFile.BufferAtPosition> some) {
         for (int i = 0; i < some.size(); i++) {
             long at = (long) i * IOCB_BYTES;
             ByteBuffer buffer = some.get(i).buffer();
@@ -96,14 +97,14 @@ final class LinuxAio {
         return (int) Math.max(0, count);
     }
 
-    private void await(int submitted, List<BlockFile.Transfer> some, List<BlockFile.Transfer> failed) {
+    private void await(int submitted, List<BlockFile.BufferAtPosition> some, List<BlockFile.BufferAtPosition> failed) {
         for (int open = submitted, interruptions = 0; open > 0; ) {
             long count = LinuxCalls.syscall(SYS_IO_GETEVENTS, context.get(JAVA_LONG, 0), open, open, events.address());
             if (count < 0 && ++interruptions > MAX_INTERRUPTIONS) {
                 throw new IllegalStateException("io_getevents keeps failing");
             }
             for (long i = 0; i < count; i++, open--) {
-                BlockFile.Transfer one = some.get((int) events.get(JAVA_LONG, i * EVENT_BYTES));
+                BlockFile.BufferAtPosition one = some.get((int) events.get(JAVA_LONG, i * EVENT_BYTES));
                 if (events.get(JAVA_LONG, i * EVENT_BYTES + EVENT_RESULT)
                         != one.buffer().remaining()) {
                     failed.add(one);

@@ -105,7 +105,7 @@ public final class LinuxFile implements AutoCloseable {
      * Submits several direct reads or writes of this file together, and waits for them. Returns those that failed or
      * were not tried; see {@link LinuxAio#transfer}.
      */
-    List<BlockFile.Transfer> transfer(boolean writes, long start, List<BlockFile.Transfer> transfers) {
+    List<BlockFile.BufferAtPosition> transfer(boolean writes, long start, List<BlockFile.BufferAtPosition> transfers) {
         return direct < 0 ? transfers : LinuxAio.transfer(direct, writes, start, transfers);
     }
 

@@ -4,20 +4,20 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.NonBlockingAttempt;
+import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.DiskOperationTracker;
 import io.spirula.osd.store.disk.IoWorkers;
-import io.spirula.osd.store.disk.PageCacheNotifier;
+import io.spirula.osd.store.disk.PageCacheReadNotifier;
 import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.journal.DeferredWriteBack;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueDatabase;
-import io.spirula.osd.store.kv.OmapPages;
 import io.spirula.osd.store.kv.OmapReadAhead;
+import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs reads of the disk on other threads, and passes their results to the reactor. Small reads of the data device need
- * no thread where the system offers {@link PageCacheNotifier}. Only the reactor may call the methods.
+ * no thread where the system offers {@link PageCacheReadNotifier}. Only the reactor may call the methods.
  */
 final class AsyncDiskReader {
     /** A read of an object's data whose extents have to be read first. */
@@ -43,12 +43,12 @@ final class AsyncDiskReader {
     private final List<ReadAwaitingExtents> unplanned = new ArrayList<>();
 
     /**
-     * The reactor for which a {@link PageCacheNotifier} will be opened on the first small read; null once the opening
-     * has begun.
+     * The reactor for which a {@link PageCacheReadNotifier} will be opened on the first small read; null once the
+     * opening has begun.
      */
     private @Nullable Reactor withoutWaits;
 
-    private @Nullable PageCacheNotifier pageWaits;
+    private @Nullable PageCacheReadNotifier pageWaits;
     private boolean closed;
 
     /**
@@ -94,7 +94,7 @@ final class AsyncDiskReader {
      */
     void read(CacheMissException e, Consumer<Map<Object, @Nullable Object>> then) {
         runReader(() -> {
-            Map<Object, @Nullable Object> results = NonBlockingAttempt.read(e.missing);
+            Map<Object, @Nullable Object> results = NonBlockingStoreAttempt.read(e.missing);
             reactor.execute(() -> {
                 if (!closed && !store.committer().isHalted()) {
                     then.accept(results);
@@ -108,7 +108,7 @@ final class AsyncDiskReader {
      * changes of the omap must have been applied to the database.
      */
     void visitOmap(ColumnFamily family, Onode onode, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
-        OmapPages pages = onode.pages;
+        PackedOmapDescriptor pages = onode.pages;
         KeyValueDatabase db = store.reads().database();
         listings.visit(
                 onode.number,
@@ -139,13 +139,13 @@ final class AsyncDiskReader {
      */
     void read(OnodeKey ref, Onode onode, long offset, long length, ObjectStore.ReadCallback done) {
         ReadPlan plan;
-        NonBlockingAttempt before = store.reads().enter(NonBlockingAttempt.FIRST);
+        NonBlockingStoreAttempt before = store.reads().enter(NonBlockingStoreAttempt.FIRST);
         try {
             plan = store.reader().plan(onode, offset, length, done.isForClient());
         } catch (CacheMissException e) {
             ReadAwaitingExtents read = new ReadAwaitingExtents(ref, offset, length, done);
             unplanned.add(read);
-            planLater(read, NonBlockingAttempt.FIRST, e);
+            planLater(read, NonBlockingStoreAttempt.FIRST, e);
             return;
         } catch (StoreException e) {
             store.reads().enter(before);
@@ -157,10 +157,10 @@ final class AsyncDiskReader {
         execute(plan, store.writeBack().readBegins(), done);
     }
 
-    private void planLater(ReadAwaitingExtents read, NonBlockingAttempt attempt, CacheMissException missing) {
+    private void planLater(ReadAwaitingExtents read, NonBlockingStoreAttempt attempt, CacheMissException missing) {
         read(missing, results -> {
             if (unplanned.stream().anyMatch(other -> other == read)) {
-                NonBlockingAttempt next = attempt.with(results);
+                NonBlockingStoreAttempt next = attempt.with(results);
                 try {
                     plan(read, next).run();
                     planned.run();
@@ -172,9 +172,9 @@ final class AsyncDiskReader {
     }
 
     /** Resolves the extents of a read, and returns the task that reads the data. */
-    private Runnable plan(ReadAwaitingExtents read, @Nullable NonBlockingAttempt attempt) {
+    private Runnable plan(ReadAwaitingExtents read, @Nullable NonBlockingStoreAttempt attempt) {
         Runnable rest;
-        NonBlockingAttempt before = store.reads().enter(attempt);
+        NonBlockingStoreAttempt before = store.reads().enter(attempt);
         try {
             Onode onode = Objects.requireNonNull(store.catalog().find(read.ref));
             ReadPlan plan = store.reader().plan(onode, read.offset, read.length, read.done.isForClient());
@@ -271,7 +271,7 @@ final class AsyncDiskReader {
         withoutWaits = null;
         if (owner != null) {
             runReader(() -> {
-                PageCacheNotifier opened = workers.openWaits(owner);
+                PageCacheReadNotifier opened = workers.openWaits(owner);
                 reactor.execute(() -> {
                     pageWaits = opened;
                     if (closed) {

@@ -2,7 +2,7 @@ package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockRange;
 import java.util.Arrays;
@@ -24,7 +24,7 @@ record BlockExtent(
         int blocks,
         long address,
         int[] sums,
-        Compression.@Nullable Algorithm algorithm,
+        CompressionPolicy.@Nullable Algorithm algorithm,
         int compressedBytes) {
     /** The address of blocks whose data was lost to damage. Reads of them fail until they are written anew. */
     static final long LOST = -1;
@@ -121,9 +121,10 @@ record BlockExtent(
         int blocks = in.u8();
         long address = in.u64();
         int code = in.u8();
-        Compression.Algorithm algorithm = code == 0
+        CompressionPolicy.Algorithm algorithm = code == 0
                 ? null
-                : Decoder.constant(Compression.Algorithm.values(), one -> one.code, code, "compression algorithm");
+                : Decoder.constant(
+                        CompressionPolicy.Algorithm.values(), one -> one.code, code, "compression algorithm");
         int compressedBytes = algorithm == null ? 0 : in.u16();
         int stored = algorithm == null ? blocks : Math.ceilDiv(compressedBytes, BlockFile.BLOCK);
         int[] sums = new int[address == LOST ? 0 : stored];

@@ -6,7 +6,7 @@ import io.spirula.osd.store.disk.IoWorkers;
 import io.spirula.osd.store.journal.JournalCommitter;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueDatabase;
-import io.spirula.osd.store.kv.OmapPages;
+import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -123,8 +123,8 @@ final class CompactionScheduler {
         for (long pool : pools) {
             db.compact(
                     ColumnFamily.OMAP,
-                    OmapPages.start(Onode.firstNumber(pool)),
-                    OmapPages.start(Onode.endNumber(pool)));
+                    PackedOmapDescriptor.start(Onode.firstNumber(pool)),
+                    PackedOmapDescriptor.start(Onode.endNumber(pool)));
         }
         db.collectGarbage(isNearlyFull);
     }

@@ -2,7 +2,7 @@ package io.spirula.osd.store.extent;
 
 import com.github.luben.zstd.Zstd;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import java.nio.ByteBuffer;
@@ -18,17 +18,17 @@ final class Compressor {
      * Loads the lz4 library lazily, when a pool first uses it. Its pure Java code checks all bounds, and needs no
      * native library.
      */
-    private static final class Lz4 {
+    private static final class Lz4LibraryHolder {
         static final LZ4Factory FACTORY = LZ4Factory.safeInstance();
     }
 
     private Compressor() {}
 
     /** Returns the compressed data, or empty bytes if compression saves no block or misses the required ratio. */
-    static Bytes compress(Compression how, Bytes data) {
+    static Bytes compress(CompressionPolicy how, Bytes data) {
         byte[] plain = data.toReadOnlyArray();
         byte[] packed = switch (how.algorithm()) {
-            case LZ4 -> Lz4.FACTORY.fastCompressor().compress(plain);
+            case LZ4 -> Lz4LibraryHolder.FACTORY.fastCompressor().compress(plain);
             case ZSTD -> Zstd.compress(plain, ZSTD_LEVEL);
         };
         int onDevice = BlockFile.aligned(packed.length);
@@ -49,7 +49,7 @@ final class Compressor {
         long length;
         try {
             length = switch (Objects.requireNonNull(extent.algorithm())) {
-                case LZ4 -> Lz4.FACTORY.safeDecompressor().decompress(packed, plain);
+                case LZ4 -> Lz4LibraryHolder.FACTORY.safeDecompressor().decompress(packed, plain);
                 case ZSTD -> Zstd.decompress(plain, packed);
             };
         } catch (RuntimeException e) {

@@ -6,8 +6,8 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockWrite;
 import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.DecodedValueCache;
 import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
-import io.spirula.osd.store.kv.RecordCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +15,14 @@ import java.util.Map;
 /**
  * Reads objects' extent maps to locate their data, including the effects of all submitted transactions. Only the
  * reactor may call the methods. They throw {@link CacheMissException} on a cache miss in a
- * {@link io.spirula.osd.store.NonBlockingAttempt}, and {@link StoreException} if an extent map is damaged.
+ * {@link io.spirula.osd.store.NonBlockingStoreAttempt}, and {@link StoreException} if an extent map is damaged.
  */
 final class ExtentMapReader {
     private static final int BLOCK = BlockFile.BLOCK;
 
     private final NonBlockingDatabaseReader reads;
     private final ReadPlan.BufferedWriteLookup unwritten;
-    final RecordCache<ExtentMapShard.Key, ExtentMapShard> shards;
+    final DecodedValueCache<ExtentMapShard.Key, ExtentMapShard> shards;
 
     /**
      * Creates a reader with a cache of extent map shards.
@@ -32,7 +32,7 @@ final class ExtentMapReader {
     ExtentMapReader(NonBlockingDatabaseReader reads, ReadPlan.BufferedWriteLookup unwritten, long cacheBytes) {
         this.reads = reads;
         this.unwritten = unwritten;
-        shards = new RecordCache<>(cacheBytes, ExtentMapShard::weight);
+        shards = new DecodedValueCache<>(cacheBytes, ExtentMapShard::weight);
     }
 
     ExtentMapShard shard(Onode onode, int index) {

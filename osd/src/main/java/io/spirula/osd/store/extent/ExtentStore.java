@@ -5,10 +5,10 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CacheMissException;
+import io.spirula.osd.store.CollectionHashRange;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.CollectionRange;
-import io.spirula.osd.store.Compression;
-import io.spirula.osd.store.NonBlockingAttempt;
+import io.spirula.osd.store.CompressionPolicy;
+import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
@@ -96,7 +96,8 @@ public final class ExtentStore implements ObjectStore {
      * The unfinished {@link #share} requests, which deduplicate the blocks of two objects. They run in order, because a
      * request may depend on the result of the previous one.
      */
-    private final ArrayDeque<Function<TransactionWriter, TransactionWriter.BuildResult>> shares = new ArrayDeque<>();
+    private final ArrayDeque<Function<TransactionBatchBuilder, TransactionBatchBuilder.BuildResult>> shares =
+            new ArrayDeque<>();
 
     private Reactor.@Nullable Timer timer;
     private boolean failed;
@@ -265,7 +266,7 @@ public final class ExtentStore implements ObjectStore {
                                 .compression
                                 .apply(PoolUsageTotals.poolOf(write.object()))
                                 .mode()
-                        == Compression.Mode.NONE)
+                        == CompressionPolicy.Mode.NONE)
                 .toList();
         long bytes = plain.stream().mapToLong(write -> write.data().size()).sum();
         if (!isWritable() || bytes == 0 || capacity.delays(bytes)) {
@@ -303,13 +304,13 @@ public final class ExtentStore implements ObjectStore {
 
     @Override
     public <T> void lookUp(Supplier<T> reading, Consumer<? super T> done) {
-        lookUp(reading, done, NonBlockingAttempt.FIRST);
+        lookUp(reading, done, NonBlockingStoreAttempt.FIRST);
     }
 
-    private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, NonBlockingAttempt attempt) {
+    private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, NonBlockingStoreAttempt attempt) {
         T result;
         boolean goesOn = false;
-        NonBlockingAttempt before = reads.enter(attempt);
+        NonBlockingStoreAttempt before = reads.enter(attempt);
         try {
             result = reading.get();
         } catch (CacheMissException e) {
@@ -360,7 +361,7 @@ public final class ExtentStore implements ObjectStore {
         submitOwn(
                 writer -> {
                     RemovedOnodeScanner.DeletionBatch found = removed.find(most);
-                    TransactionWriter.BuildResult built = writer.reclaim(found);
+                    TransactionBatchBuilder.BuildResult built = writer.reclaim(found);
                     removed.deleted(found);
                     return built;
                 },
@@ -374,7 +375,7 @@ public final class ExtentStore implements ObjectStore {
      * is in memory.
      */
     private void submitOwn(
-            Function<TransactionWriter, TransactionWriter.BuildResult> build,
+            Function<TransactionBatchBuilder, TransactionBatchBuilder.BuildResult> build,
             Runnable done,
             JournalCommitter.ApplyUrgency visible) {
         lookUp(
@@ -518,12 +519,12 @@ public final class ExtentStore implements ObjectStore {
 
     @Override
     public List<ObjectId> list(CollectionId collection, ObjectId from, ObjectId to, int max) {
-        CollectionRange range = rangeToList(collection);
+        CollectionHashRange range = rangeToList(collection);
         if (range == null) {
             return List.of();
         }
         List<ObjectId> all = new ArrayList<>();
-        for (CollectionRange.Span part : range.spans(from, to)) {
+        for (CollectionHashRange.ObjectIdSpan part : range.spans(from, to)) {
             if (all.size() < max) {
                 all.addAll(list(range, part, max - all.size()));
             }
@@ -535,22 +536,22 @@ public final class ExtentStore implements ObjectStore {
      * Returns a collection's hash range for a listing, or null if the collection does not exist. First waits until no
      * queued transaction changes the collection.
      */
-    private @Nullable CollectionRange rangeToList(CollectionId collection) {
+    private @Nullable CollectionHashRange rangeToList(CollectionId collection) {
         if (exists(collection) && submitter.backlog.changes(collection)) {
             awaitBacklog();
         }
         return catalog.ranges().find(collection);
     }
 
-    private List<ObjectId> list(CollectionRange range, CollectionRange.Span part, int max) {
+    private List<ObjectId> list(CollectionHashRange range, CollectionHashRange.ObjectIdSpan part, int max) {
         int shard = range.shard();
         TreeSet<ObjectId> some = new TreeSet<>();
         long enough = (long) max + pending.gone(shard, part.first(), part.end());
-        byte[] first = ObjectKeys.key(shard, part.first());
-        byte[] end = ObjectKeys.key(shard, part.end());
+        byte[] first = ObjectKeyCodec.key(shard, part.first());
+        byte[] end = ObjectKeyCodec.key(shard, part.end());
         try {
             listings.keys(range, ColumnFamily.OBJECTS, first, end, enough)
-                    .forEach(key -> some.add(ObjectKeys.object(key.toArray())));
+                    .forEach(key -> some.add(ObjectKeyCodec.object(key.toArray())));
         } catch (StoreException e) {
             fail(e); // the store no longer knows which objects exist
             throw e;
@@ -561,12 +562,12 @@ public final class ExtentStore implements ObjectStore {
 
     @Override
     public List<ObjectId> withSnapshot(CollectionId collection, long snapshot, ObjectId from, int max) {
-        CollectionRange range = rangeToList(collection);
+        CollectionHashRange range = rangeToList(collection);
         if (range == null) {
             return List.of();
         }
         parts.settleAll();
-        return SnapshotIndex.find(listings, range, snapshot, from, max);
+        return SnapToObjectIndex.find(listings, range, snapshot, from, max);
     }
 
     @Override
@@ -610,7 +611,7 @@ public final class ExtentStore implements ObjectStore {
     }
 
     @Override
-    public Usage usage() {
+    public DiskSpaceUsage usage() {
         return capacity.usage();
     }
 
@@ -620,7 +621,7 @@ public final class ExtentStore implements ObjectStore {
     }
 
     @Override
-    public void compress(LongFunction<Compression> ofPool) {
+    public void compress(LongFunction<CompressionPolicy> ofPool) {
         submitter.compression = ofPool;
     }
 

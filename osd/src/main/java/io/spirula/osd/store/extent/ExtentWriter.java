@@ -3,7 +3,7 @@ package io.spirula.osd.store.extent;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.osd.store.CacheMissException;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockRange;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * objects do not fragment as they age. Other data goes to free blocks: as a direct write if it is large, and otherwise
  * as a deferred write next to its neighbors.
  */
-record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Compression compression) {
+record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, CompressionPolicy compression) {
     /**
      * The number of blocks in an aligned 64 KiB unit, the granularity of compression and of copy-on-write. An overwrite
      * relocates only whole units, so that objects do not fragment into smaller pieces.

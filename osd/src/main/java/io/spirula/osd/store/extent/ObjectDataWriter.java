@@ -3,7 +3,7 @@ package io.spirula.osd.store.extent;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.IntervalSet;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.disk.BlockFile;
@@ -20,7 +20,7 @@ record ObjectDataWriter(TransactionDataChanges changes, Onode onode, ExtentWrite
     private static final int BLOCK = BlockFile.BLOCK;
     private static final long END = ObjectStore.MAX_OBJECT_BYTES;
 
-    static ObjectDataWriter of(TransactionDataChanges changes, Onode onode, long pool, Compression compression) {
+    static ObjectDataWriter of(TransactionDataChanges changes, Onode onode, long pool, CompressionPolicy compression) {
         return new ObjectDataWriter(changes, onode, new ExtentWriter(changes, onode, pool, compression));
     }
 

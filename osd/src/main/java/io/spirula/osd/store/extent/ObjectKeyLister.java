@@ -2,8 +2,8 @@ package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.CacheMissException;
-import io.spirula.osd.store.CollectionRange;
-import io.spirula.osd.store.NonBlockingAttempt;
+import io.spirula.osd.store.CollectionHashRange;
+import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.kv.ColumnFamily;
@@ -16,7 +16,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the database keys of a collection's onodes or {@link SnapshotIndex} entries without stalling the reactor.
+ * Lists the database keys of a collection's onodes or {@link SnapToObjectIndex} entries without stalling the reactor.
  * Millions of tombstones, or leftovers of a removed collection, may lie between two live keys. So the reactor lists
  * only what it finds quickly in memory, and a worker thread scans the rest, one key range (a window) at a time. Changes
  * from later transactions are recorded in the window, so that its result stays current.
@@ -37,7 +37,7 @@ final class ObjectKeyLister {
             if (removed.isEmpty()) {
                 return true;
             }
-            byte[] object = family == ColumnFamily.OBJECTS ? key : SnapshotIndex.objectKey(key);
+            byte[] object = family == ColumnFamily.OBJECTS ? key : SnapToObjectIndex.objectKey(key);
             byte[] record = family == ColumnFamily.OBJECTS ? value : db.find(ColumnFamily.OBJECTS, object);
             return record != null && !removed.contain(OnodeKey.of(object), record);
         }
@@ -89,7 +89,7 @@ final class ObjectKeyLister {
      * @throws CacheMissException within an attempt
      * @throws StoreException if it is uncertain which keys exist
      */
-    List<Bytes> keys(CollectionRange range, ColumnFamily family, byte[] first, byte[] end, long max) {
+    List<Bytes> keys(CollectionHashRange range, ColumnFamily family, byte[] first, byte[] end, long max) {
         LiveKeyFilter filter =
                 new LiveKeyFilter(db, family, store.catalog().removed().overlapping(range));
         List<Bytes> keys = new ArrayList<>();
@@ -209,7 +209,7 @@ final class ObjectKeyLister {
             if (family == ColumnFamily.OBJECTS || family == ColumnFamily.COLLECTIONS) {
                 for (ScanWindow window : open) {
                     if (window.filter.family == family && window.covers(key)) {
-                        window.changes.put(Bytes.wrap(key.toArray()), kind == KeyValueBatch.Kind.PUT);
+                        window.changes.put(Bytes.wrap(key.toArray()), kind == KeyValueBatch.BatchRecordType.PUT);
                     }
                 }
             }
@@ -220,8 +220,8 @@ final class ObjectKeyLister {
      * Stops tracking changes for the key ranges that were scanned for an
      * {@link io.spirula.osd.store.ObjectStore#lookUp}. Must be called with the last attempt of each look-up.
      */
-    void ended(NonBlockingAttempt attempt) {
-        if (attempt != NonBlockingAttempt.FIRST) {
+    void ended(NonBlockingStoreAttempt attempt) {
+        if (attempt != NonBlockingStoreAttempt.FIRST) {
             open.removeIf(attempt::hasRead);
         }
     }

@@ -29,7 +29,7 @@ public record OfflineObjectScanner(KeyValueDatabase db) {
      * @param unreadable gets a line for each onode that cannot be read
      */
     void forEach(Consumer<ObjectWithExtents> visitor, Consumer<String> unreadable) {
-        new NonBlockingDatabaseReader(db).eachRecord(ObjectKeys.FIRST, ObjectKeys.END, (key, value) -> {
+        new NonBlockingDatabaseReader(db).eachRecord(ObjectKeyCodec.FIRST, ObjectKeyCodec.END, (key, value) -> {
             OnodeKey ref;
             Onode onode;
             try {
@@ -52,13 +52,14 @@ public record OfflineObjectScanner(KeyValueDatabase db) {
      */
     public void numbers(Function<Onode, LongStream> which, long memoryBytes, Consumer<SortedObjectNumbers> action) {
         SortedObjectNumbers.inParts(
-                sink -> new NonBlockingDatabaseReader(db).eachRecord(ObjectKeys.FIRST, ObjectKeys.END, (_, value) -> {
-                    Onode onode = Onode.unlessDamaged(value);
-                    if (onode != null) {
-                        which.apply(onode).forEach(sink);
-                    }
-                    return true;
-                }),
+                sink -> new NonBlockingDatabaseReader(db)
+                        .eachRecord(ObjectKeyCodec.FIRST, ObjectKeyCodec.END, (_, value) -> {
+                            Onode onode = Onode.unlessDamaged(value);
+                            if (onode != null) {
+                                which.apply(onode).forEach(sink);
+                            }
+                            return true;
+                        }),
                 memoryBytes,
                 action);
     }

@@ -11,7 +11,7 @@ import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.OmapPageChanges;
-import io.spirula.osd.store.kv.OmapPages;
+import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class OmapWriter {
 
     private final StoreComponents store;
     private final KeyValueBatch batch;
-    private final TransactionWriter records;
+    private final TransactionBatchBuilder records;
     /**
      * The current omaps of objects whose omap this transaction has changed, by object number, for later clones of these
      * objects.
@@ -43,13 +43,14 @@ public final class OmapWriter {
     private boolean changesClients;
 
     /**
-     * This transaction's changes to {@linkplain OmapPages packed omap pages}, by the key prefix of each omap's pages.
+     * This transaction's changes to {@linkplain PackedOmapDescriptor packed omap pages}, by the key prefix of each
+     * omap's pages.
      */
     private final Map<Long, OmapPageChanges> pageChanges = new HashMap<>(0);
     /** For each object, how many clones or renames in this transaction may still copy its omap. */
     private final Map<ObjectId, Integer> cloned;
 
-    OmapWriter(StoreComponents store, KeyValueBatch batch, TransactionWriter records, Transaction transaction) {
+    OmapWriter(StoreComponents store, KeyValueBatch batch, TransactionBatchBuilder records, Transaction transaction) {
         this.store = store;
         this.batch = batch;
         this.records = records;
@@ -95,7 +96,7 @@ public final class OmapWriter {
     }
 
     static byte[] key(Onode onode, Bytes key) {
-        return OmapPages.key(onode.number, key);
+        return PackedOmapDescriptor.key(onode.number, key);
     }
 
     void set(OnodeKey ref, OmapPairs pairs) {
@@ -158,7 +159,7 @@ public final class OmapWriter {
             omaps.put(onode.number, new TreeMap<>());
         }
         delete(ref.object(), onode);
-        onode.pages = OmapPages.NONE;
+        onode.pages = PackedOmapDescriptor.NONE;
         onode.hasOmap = false;
         onode.isOmapDamaged = false;
         damagedOmaps.remove(onode.number);
@@ -213,19 +214,19 @@ public final class OmapWriter {
     }
 
     /**
-     * Applies {@code change} to the {@linkplain OmapPages packed pages} of an existing object's omap, and returns
-     * whether any page has changed. If a page cannot be read, the omap counts as damaged.
+     * Applies {@code change} to the {@linkplain PackedOmapDescriptor packed pages} of an existing object's omap, and
+     * returns whether any page has changed. If a page cannot be read, the omap counts as damaged.
      */
     private boolean changePages(OnodeKey ref, Consumer<OmapPageChanges> change) {
         Onode onode = Objects.requireNonNull(records.change(ref));
         if (onode.isOmapDamaged) {
             return false;
         }
-        OmapPages before = onode.pages.number() == 0
-                ? new OmapPages(store.catalog().newNumber(ref.object(), batch), 0, Bytes.EMPTY)
+        PackedOmapDescriptor before = onode.pages.number() == 0
+                ? new PackedOmapDescriptor(store.catalog().newNumber(ref.object(), batch), 0, Bytes.EMPTY)
                 : onode.pages;
         OmapPageChanges pages = pageChanges.computeIfAbsent(before.number(), number -> {
-            OmapPages.Database settled = (first, end, visitor) -> {
+            PackedOmapDescriptor.OmapRangeScanner settled = (first, end, visitor) -> {
                 store.settleOmap(number);
                 store.reads().pages().each(first, end, visitor);
             };

@@ -9,7 +9,7 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.kv.ChecksummedValues;
-import io.spirula.osd.store.kv.OmapPages;
+import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -69,7 +69,7 @@ public final class Onode {
     public boolean isOmapDamaged;
 
     Bytes omapHeader = Bytes.EMPTY;
-    OmapPages pages = OmapPages.NONE;
+    PackedOmapDescriptor pages = PackedOmapDescriptor.NONE;
     int allocHintFlags;
 
     /** Whether blocks may be shared with other objects. Only then does an overwrite need their reference counts. */
@@ -277,7 +277,7 @@ public final class Onode {
         for (int left = in.count(8); left > 0; left--) {
             onode.attributes.put(part(in, copies), part(in, copies));
         }
-        onode.pages = (flags & PAGES) != 0 ? OmapPages.decode(in) : OmapPages.NONE;
+        onode.pages = (flags & PAGES) != 0 ? PackedOmapDescriptor.decode(in) : PackedOmapDescriptor.NONE;
         onode.allocHintFlags = (flags & HINT) != 0 ? in.i32() : 0;
         onode.inlineData = (flags & SMALL) != 0 ? part(in, copies) : Bytes.EMPTY;
         onode.inline = (flags & INLINE) != 0 ? ExtentMapShard.decode(in, 0) : ExtentMapShard.EMPTY;

@@ -7,8 +7,8 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CacheByteLimit;
+import io.spirula.osd.store.CollectionHashRange;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.CollectionRange;
 import io.spirula.osd.store.CollectionRanges;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -67,11 +67,11 @@ public final class OnodeCatalog {
         }
 
         public byte[] key() {
-            return ObjectKeys.key(shard, object);
+            return ObjectKeyCodec.key(shard, object);
         }
 
         public static OnodeKey of(byte[] key) {
-            return new OnodeKey(ObjectKeys.shard(key), ObjectKeys.object(key));
+            return new OnodeKey(ObjectKeyCodec.shard(key), ObjectKeyCodec.object(key));
         }
     }
 
@@ -117,7 +117,8 @@ public final class OnodeCatalog {
         load(RANGE, (key, value) -> ranges.apply(new Transaction.CreateCollection(collection(key), value[0])));
         load(
                 REMOVED,
-                (key, value) -> removed.add(new CollectionRange(collection(key), key[key.length - 1]), number(value)));
+                (key, value) ->
+                        removed.add(new CollectionHashRange(collection(key), key[key.length - 1]), number(value)));
         load(OWN, (key, value) -> own.put(OnodeKey.of(Arrays.copyOfRange(key, 1, key.length)), number(value)));
         byte[] stored = reads.database().find(ColumnFamily.COLLECTIONS, NUMBERS_KEY);
         reserved = stored == null ? 1 : number(stored);
@@ -148,13 +149,13 @@ public final class OnodeCatalog {
     }
 
     /** A snapshot of the collection ranges, which {@link #restore} returns to if a transaction is aborted. */
-    record Checkpoint(CollectionRanges ranges, RemovedCollectionRanges removed) {}
+    record SavedCollectionRanges(CollectionRanges ranges, RemovedCollectionRanges removed) {}
 
-    Checkpoint checkpoint() {
-        return new Checkpoint(ranges.copy(), removed.copy());
+    SavedCollectionRanges checkpoint() {
+        return new SavedCollectionRanges(ranges.copy(), removed.copy());
     }
 
-    void restore(Checkpoint checkpoint) {
+    void restore(SavedCollectionRanges checkpoint) {
         ranges = checkpoint.ranges;
         removed = checkpoint.removed;
         absent = null;
@@ -165,8 +166,8 @@ public final class OnodeCatalog {
      * their onodes are deleted later.
      */
     void apply(Transaction.CollectionOp op, KeyValueBatch batch) {
-        CollectionRange before = ranges.find(op.collection());
-        List<CollectionRange> gone = ranges.apply(op);
+        CollectionHashRange before = ranges.find(op.collection());
+        List<CollectionHashRange> gone = ranges.apply(op);
         switch (op) {
             case Transaction.CreateCollection o -> put(o.collection(), batch);
             case Transaction.RemoveCollection o -> delete(o.collection(), batch);
@@ -181,7 +182,7 @@ public final class OnodeCatalog {
                 o.merged().forEach(id -> delete(id, batch));
             }
         }
-        for (CollectionRange range : gone) {
+        for (CollectionHashRange range : gone) {
             removed.add(range, nextObject);
             putNumber(removedKey(range), nextObject, batch);
             // After a failed transaction, the stored reservation may end below this limit.
@@ -191,7 +192,7 @@ public final class OnodeCatalog {
     }
 
     private void put(CollectionId id, KeyValueBatch batch) {
-        CollectionRange range = ranges.range(id);
+        CollectionHashRange range = ranges.range(id);
         byte[] key = key(RANGE, range.collection()).toBytes().toArray();
         batch.put(ColumnFamily.COLLECTIONS, key, Bytes.wrap(new byte[] {(byte) range.bits()}));
     }
@@ -206,7 +207,7 @@ public final class OnodeCatalog {
     }
 
     /** Forgets the hash range of a removed collection, once all its onodes have been deleted from the database. */
-    void emptied(CollectionRange range, KeyValueBatch batch) {
+    void emptied(CollectionHashRange range, KeyValueBatch batch) {
         removed.remove(range);
         batch.delete(ColumnFamily.COLLECTIONS, removedKey(range));
     }
@@ -239,7 +240,7 @@ public final class OnodeCatalog {
     /** Returns an object's onode, or null if the collection or the object does not exist. */
     @Nullable
     Onode find(CollectionId id, ObjectId object) {
-        CollectionRange range = ranges.find(id);
+        CollectionHashRange range = ranges.find(id);
         return range != null && range.contains(object) ? find(new OnodeKey(range.shard(), object)) : null;
     }
 
@@ -364,7 +365,7 @@ public final class OnodeCatalog {
         }
     }
 
-    private static byte[] removedKey(CollectionRange range) {
+    private static byte[] removedKey(CollectionHashRange range) {
         return key(REMOVED, range.collection()).u8(range.bits()).toBytes().toArray();
     }
 

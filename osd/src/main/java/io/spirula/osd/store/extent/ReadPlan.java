@@ -277,8 +277,9 @@ final class ReadPlan {
     }
 
     private void readInPlace(BlockIo io, List<DeviceRange> some, ByteBuffer blocks) {
-        List<BlockFile.Transfer> transfers = new ArrayList<>(some.size());
-        some.forEach(piece -> transfers.add(new BlockFile.Transfer(piece.address * BLOCK, placeOf(piece, blocks))));
+        List<BlockFile.BufferAtPosition> transfers = new ArrayList<>(some.size());
+        some.forEach(
+                piece -> transfers.add(new BlockFile.BufferAtPosition(piece.address * BLOCK, placeOf(piece, blocks))));
         boolean isRead = tryToRead(io, transfers);
         some.forEach(piece -> verifyOrRetry(io, piece, placeOf(piece, blocks), isRead));
     }
@@ -353,14 +354,14 @@ final class ReadPlan {
         ByteBuffer buffer = io.take(groups.stream().mapToLong(ReadPlan::bytesOf).sum());
         try {
             for (int from = 0; from < groups.size(); buffer.clear()) {
-                List<BlockFile.Transfer> transfers = new ArrayList<>();
+                List<BlockFile.BufferAtPosition> transfers = new ArrayList<>();
                 for (int i = from; i < groups.size() && bytesOf(groups.get(i)) <= buffer.remaining(); i++) {
                     ByteBuffer part = buffer.slice(buffer.position(), bytesOf(groups.get(i)));
-                    transfers.add(new BlockFile.Transfer(groups.get(i).getFirst().address * BLOCK, part));
+                    transfers.add(new BlockFile.BufferAtPosition(groups.get(i).getFirst().address * BLOCK, part));
                     buffer.position(buffer.position() + part.capacity());
                 }
                 boolean isRead = tryToRead(io, transfers);
-                for (BlockFile.Transfer one : transfers) {
+                for (BlockFile.BufferAtPosition one : transfers) {
                     for (DeviceRange piece : groups.get(from)) {
                         ByteBuffer stored = partOf(one, piece);
                         verifyOrRetry(io, piece, stored, isRead);
@@ -374,13 +375,13 @@ final class ReadPlan {
         }
     }
 
-    private static ByteBuffer partOf(BlockFile.Transfer transfer, DeviceRange piece) {
+    private static ByteBuffer partOf(BlockFile.BufferAtPosition transfer, DeviceRange piece) {
         return transfer.buffer()
                 .clear()
                 .slice((int) (piece.address * BLOCK - transfer.position()), piece.blocks * BLOCK);
     }
 
-    private static boolean tryToRead(BlockIo io, List<BlockFile.Transfer> transfers) {
+    private static boolean tryToRead(BlockIo io, List<BlockFile.BufferAtPosition> transfers) {
         try {
             io.file.readAll(transfers);
             return true;

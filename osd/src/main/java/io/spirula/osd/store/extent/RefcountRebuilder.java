@@ -4,7 +4,7 @@ import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.disk.BlockRange;
 import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.KeyValueDatabase;
-import io.spirula.osd.store.space.AllocatorRecords;
+import io.spirula.osd.store.space.AllocatorRecordCodec;
 import io.spirula.osd.store.space.RefcountPage;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ public final class RefcountRebuilder {
     private final SortedMap<Long, PoolUsage> pools = new TreeMap<>();
 
     /** The stored summaries of the allocator regions, by region index; null for a damaged one. */
-    private final TreeMap<Integer, AllocatorRecords.@Nullable RegionSummary> regions = new TreeMap<>();
+    private final TreeMap<Integer, AllocatorRecordCodec.@Nullable RegionSummary> regions = new TreeMap<>();
 
     /** The recomputed reference counts of one allocator region, and each pool's usage in it. */
     private final class RegionCounts {
@@ -93,7 +93,7 @@ public final class RefcountRebuilder {
     }
 
     private void run() {
-        AllocatorRecords.eachRegion(db, regions::put);
+        AllocatorRecordCodec.eachRegion(db, regions::put);
         endRegion = regions.isEmpty() ? 1 : regions.lastKey() + 1;
         for (; passFirst < endRegion; passFirst = passEnd) {
             passEnd = Integer.MAX_VALUE;
@@ -145,19 +145,19 @@ public final class RefcountRebuilder {
         counts.pools.forEach((pool, usage) -> pools.merge(pool, usage, PoolUsage::plus));
         long firstPage = (long) region * regionPages;
         Map<Long, @Nullable RefcountPage> stored = new HashMap<>();
-        AllocatorRecords.eachPage(db, firstPage, firstPage + regionPages, stored::put);
+        AllocatorRecordCodec.eachPage(db, firstPage, firstPage + regionPages, stored::put);
         for (int i = 0; i < regionPages; i++) {
             if (!counts.pages[i].equals(stored.getOrDefault(firstPage + i, RefcountPage.FREE))) {
-                AllocatorRecords.put(firstPage + i, counts.pages[i], batch);
+                AllocatorRecordCodec.put(firstPage + i, counts.pages[i], batch);
             }
         }
-        AllocatorRecords.RegionSummary old = regions.getOrDefault(region, AllocatorRecords.RegionSummary.FREE);
-        AllocatorRecords.RegionSummary exact =
-                AllocatorRecords.summarize(List.of(counts.pages), old != null && old.hasHomes());
+        AllocatorRecordCodec.RegionSummary old = regions.getOrDefault(region, AllocatorRecordCodec.RegionSummary.FREE);
+        AllocatorRecordCodec.RegionSummary exact =
+                AllocatorRecordCodec.summarize(List.of(counts.pages), old != null && old.hasHomes());
         if (!batch.isEmpty() || old == null || old.used() != exact.used() || old.longestFree() < exact.longestFree()) {
             differences.accept("the reference counts of region " + region + " are wrong: objects use " + exact.used()
                     + " blocks" + (old == null ? "" : ", and " + old.used() + " count as used"));
-            AllocatorRecords.put(region, exact, batch);
+            AllocatorRecordCodec.put(region, exact, batch);
             write();
         }
     }

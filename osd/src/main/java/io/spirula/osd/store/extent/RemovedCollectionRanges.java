@@ -1,7 +1,7 @@
 package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.CollectionHashRange;
 import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.kv.ChecksummedValues;
 import java.util.LinkedHashMap;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * of the removal. Onodes with lower numbers belong to removed objects.
  */
 public final class RemovedCollectionRanges {
-    private final LinkedHashMap<CollectionRange, Long> limits = new LinkedHashMap<>();
+    private final LinkedHashMap<CollectionHashRange, Long> limits = new LinkedHashMap<>();
 
     public boolean isEmpty() {
         return limits.isEmpty();
@@ -25,11 +25,11 @@ public final class RemovedCollectionRanges {
      *
      * @param limit the number of the next object to be created
      */
-    public void add(CollectionRange range, long limit) {
+    public void add(CollectionHashRange range, long limit) {
         limits.put(range, limit);
     }
 
-    public void remove(CollectionRange range) {
+    public void remove(CollectionHashRange range) {
         limits.remove(range);
     }
 
@@ -37,12 +37,12 @@ public final class RemovedCollectionRanges {
      * Returns the oldest removed collection's range with the first object number assigned after its removal, or null if
      * there is none.
      */
-    public Map.@Nullable Entry<CollectionRange, Long> first() {
+    public Map.@Nullable Entry<CollectionHashRange, Long> first() {
         return limits.firstEntry();
     }
 
     /** Returns a copy with only the removed collections whose ranges overlap {@code range}. */
-    RemovedCollectionRanges overlapping(CollectionRange range) {
+    RemovedCollectionRanges overlapping(CollectionHashRange range) {
         RemovedCollectionRanges some = copy();
         some.limits.keySet().removeIf(other -> !range.overlaps(other));
         return some;
@@ -50,7 +50,7 @@ public final class RemovedCollectionRanges {
 
     /** Returns whether the object with this number was removed with its collection. */
     boolean contain(OnodeKey ref, long number) {
-        for (Map.Entry<CollectionRange, Long> e : limits.entrySet()) {
+        for (Map.Entry<CollectionHashRange, Long> e : limits.entrySet()) {
             if (Onode.serial(number) < e.getValue() && has(e.getKey(), ref)) {
                 return true;
             }
@@ -66,7 +66,7 @@ public final class RemovedCollectionRanges {
         return ChecksummedValues.hasRightChecksum(record) && contain(ref, Onode.number(Bytes.wrap(record)));
     }
 
-    public static boolean has(CollectionRange range, OnodeKey ref) {
+    public static boolean has(CollectionHashRange range, OnodeKey ref) {
         return range.shard() == ref.shard() && range.contains(ref.object());
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.osd.store.extent;
 
-import io.spirula.osd.store.CollectionRange;
-import io.spirula.osd.store.CollectionRange.Span;
+import io.spirula.osd.store.CollectionHashRange;
+import io.spirula.osd.store.CollectionHashRange.ObjectIdSpan;
 import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
@@ -26,15 +26,15 @@ final class RemovedOnodeScanner {
      * @param next the key at which the next search starts
      */
     @SuppressWarnings("ArrayRecordComponent")
-    record DeletionBatch(List<OnodeKey> records, @Nullable CollectionRange emptied, byte[] next) {}
+    record DeletionBatch(List<OnodeKey> records, @Nullable CollectionHashRange emptied, byte[] next) {}
 
     private final NonBlockingDatabaseReader reads;
     private final OnodeCatalog catalog;
     private final UnappliedOnodes pending;
-    private @Nullable CollectionRange range;
+    private @Nullable CollectionHashRange range;
     private long limit;
     /** The key at which the next search starts. */
-    private byte[] next = ObjectKeys.FIRST;
+    private byte[] next = ObjectKeyCodec.FIRST;
     /**
      * Whether all onodes of the removed collection had been applied to the database when the current scan started. If
      * not, another scan is needed, because an onode may have been written behind the scan's position.
@@ -49,25 +49,25 @@ final class RemovedOnodeScanner {
 
     /** Returns up to {@code most} onodes to delete. Returns them again until {@link #deleted} is called. */
     DeletionBatch find(int most) {
-        Map.Entry<CollectionRange, Long> first = catalog.removed().first();
+        Map.Entry<CollectionHashRange, Long> first = catalog.removed().first();
         if (first == null) {
-            return new DeletionBatch(List.of(), null, ObjectKeys.FIRST);
+            return new DeletionBatch(List.of(), null, ObjectKeyCodec.FIRST);
         }
-        CollectionRange current = first.getKey();
+        CollectionHashRange current = first.getKey();
         if (!current.equals(range) || limit != first.getValue()) { // the range may have been removed again
             range = current;
             limit = first.getValue();
-            next = ObjectKeys.FIRST;
+            next = ObjectKeyCodec.FIRST;
         }
-        if (next == ObjectKeys.FIRST) {
+        if (next == ObjectKeyCodec.FIRST) {
             complete = !pending.hasBelow(current, limit);
         }
         List<OnodeKey> found = new ArrayList<>();
         int[] looks = {0};
         byte[][] reached = {next};
-        for (Span span : current.spans()) {
-            byte[] start = ObjectKeys.key(current.shard(), span.first());
-            byte[] end = ObjectKeys.key(current.shard(), span.end());
+        for (ObjectIdSpan span : current.spans()) {
+            byte[] start = ObjectKeyCodec.key(current.shard(), span.first());
+            byte[] end = ObjectKeyCodec.key(current.shard(), span.end());
             byte[] from = Arrays.compareUnsigned(reached[0], start) > 0 ? reached[0] : start;
             if (looks[0] < most * MAX_READS && found.size() < most && Arrays.compareUnsigned(from, end) < 0) {
                 reads.eachRecord(from, end, (key, value) -> {
@@ -82,7 +82,7 @@ final class RemovedOnodeScanner {
         }
         return looks[0] >= most * MAX_READS || found.size() >= most
                 ? new DeletionBatch(found, null, reached[0])
-                : new DeletionBatch(found, complete ? current : null, ObjectKeys.FIRST);
+                : new DeletionBatch(found, complete ? current : null, ObjectKeyCodec.FIRST);
     }
 
     /** Advances the search past a batch of onodes whose deletion has been submitted. */

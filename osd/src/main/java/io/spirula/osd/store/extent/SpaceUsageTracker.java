@@ -9,7 +9,7 @@ import io.spirula.osd.store.disk.BlockRange;
 import io.spirula.osd.store.disk.IoWorkers;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueDatabase;
-import io.spirula.osd.store.kv.OmapPages;
+import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,7 @@ final class SpaceUsageTracker {
         void failed(StoreException why);
     }
 
-    private record Measurement(StoreDevices.SpaceUsage space, long omapBytes, Map<Long, Long> omapsOfPools) {}
+    private record MeasuredSpaceUsage(StoreDevices.SpaceUsage space, long omapBytes, Map<Long, Long> omapsOfPools) {}
 
     private final StoreDevices devices;
     private final StoreComponents store;
@@ -68,7 +68,7 @@ final class SpaceUsageTracker {
     private final IoWorkers workers;
     private final Executor reactor;
     private final Listener listener;
-    private Measurement measured;
+    private MeasuredSpaceUsage measured;
     private boolean measuring;
     private boolean discarding;
     private long discardedBlocks;
@@ -105,7 +105,7 @@ final class SpaceUsageTracker {
         store.space().assumeUndiscarded(files == null ? 0 : files.length() / BLOCK);
     }
 
-    ObjectStore.Usage usage() {
+    ObjectStore.DiskSpaceUsage usage() {
         StoreDevices.SpaceUsage space = measured.space;
         long data = store.space().usedBlocks() * BLOCK;
         long promised = METADATA_FACTOR * unmeasuredMetadata;
@@ -123,7 +123,7 @@ final class SpaceUsageTracker {
         }
         long omaps = Math.min(measured.omapBytes, space.metadata());
         PoolUsageTotals pools = store.pools();
-        return new ObjectStore.Usage(
+        return new ObjectStore.DiskSpaceUsage(
                 total,
                 free,
                 pools.allocatedBytes(),
@@ -144,7 +144,7 @@ final class SpaceUsageTracker {
     }
 
     boolean isNearlyFull() {
-        ObjectStore.Usage now = usage();
+        ObjectStore.DiskSpaceUsage now = usage();
         return now.availableBytes() < NEARLY_FULL_BELOW * now.totalBytes();
     }
 
@@ -205,19 +205,20 @@ final class SpaceUsageTracker {
                 .toList();
     }
 
-    private static Measurement measure(StoreDevices devices, List<Long> pools) {
+    private static MeasuredSpaceUsage measure(StoreDevices devices, List<Long> pools) {
         KeyValueDatabase db = devices.database();
         Map<Long, Long> omaps = new HashMap<>();
         for (long pool : pools) {
             long bytes = db.bytes(
                     ColumnFamily.OMAP,
-                    OmapPages.start(Onode.firstNumber(pool)),
-                    OmapPages.start(Onode.endNumber(pool)));
+                    PackedOmapDescriptor.start(Onode.firstNumber(pool)),
+                    PackedOmapDescriptor.start(Onode.endNumber(pool)));
             if (bytes > 0) {
                 omaps.put(pool, bytes);
             }
         }
-        return new Measurement(devices.measure(), db.bytes(ColumnFamily.OMAP) + db.bytes(ColumnFamily.PGLOG), omaps);
+        return new MeasuredSpaceUsage(
+                devices.measure(), db.bytes(ColumnFamily.OMAP) + db.bytes(ColumnFamily.PGLOG), omaps);
     }
 
     private void measureAgain() {
@@ -230,7 +231,7 @@ final class SpaceUsageTracker {
         List<Long> pools = pools();
         workers.read(() -> {
             try (var _ = store.io().operations.begin()) {
-                Measurement now = measure(devices, pools);
+                MeasuredSpaceUsage now = measure(devices, pools);
                 reactor.execute(() -> {
                     unmeasuredMetadata -= coveredMetadata;
                     measured(now, covered);
@@ -241,7 +242,7 @@ final class SpaceUsageTracker {
         });
     }
 
-    private void measured(Measurement now, long covered) {
+    private void measured(MeasuredSpaceUsage now, long covered) {
         measured = now;
         measuring = false;
         lacksDescriptors = false;

@@ -19,7 +19,7 @@ record StoreComponents(
         DeferredWriteBack writeBack) {
     /**
      * Waits until all submitted changes of the omap with the key prefix {@code number} have been applied to the
-     * database. In a {@link io.spirula.osd.store.NonBlockingAttempt}, throws {@code CacheMissException} instead of
+     * database. In a {@link io.spirula.osd.store.NonBlockingStoreAttempt}, throws {@code CacheMissException} instead of
      * blocking.
      */
     void settleOmap(long number) {
@@ -29,7 +29,7 @@ record StoreComponents(
 
     /**
      * Waits until all submitted changes have been applied to the database. In a
-     * {@link io.spirula.osd.store.NonBlockingAttempt}, throws {@code CacheMissException} instead of blocking.
+     * {@link io.spirula.osd.store.NonBlockingStoreAttempt}, throws {@code CacheMissException} instead of blocking.
      */
     void settleAll() {
         awaitApplied(UnappliedOnodes.class, pending.newest());

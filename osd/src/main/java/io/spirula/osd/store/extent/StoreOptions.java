@@ -2,7 +2,7 @@ package io.spirula.osd.store.extent;
 
 import static io.spirula.common.config.OsdConf.OSD_COMMIT_DELAY_MAX;
 
-import io.spirula.osd.store.disk.MemoryTarget;
+import io.spirula.osd.store.disk.OsdMemoryBudget;
 
 /**
  * The limits of an {@link ExtentStore}.
@@ -24,7 +24,7 @@ public record StoreOptions(
         long commitDelayNanos) {
     private static final long COMMIT_DELAY_NANOS = Math.round(OSD_COMMIT_DELAY_MAX.defaultValue() * 1e9);
 
-    public static final StoreOptions DEFAULT = of(new MemoryTarget(0));
+    public static final StoreOptions DEFAULT = of(new OsdMemoryBudget(0));
 
     /** Creates limits with the default delay of commits. */
     public StoreOptions(
@@ -33,7 +33,7 @@ public record StoreOptions(
     }
 
     /** Returns the limits of a store that may fill its device. */
-    public static StoreOptions of(MemoryTarget memory) {
+    public static StoreOptions of(OsdMemoryBudget memory) {
         int objects = (int) Math.min(1 << 17, memory.cacheBytes() / 4096);
         return new StoreOptions(
                 memory.journalBytes() / 4 * 3, memory.cacheBytes(), memory.journalBytes(), objects, Long.MAX_VALUE);

@@ -2,14 +2,14 @@ package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.CacheMissException;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockRange;
 import io.spirula.osd.store.disk.BlockWrite;
-import io.spirula.osd.store.journal.BlockChanges;
+import io.spirula.osd.store.journal.DataDeviceChanges;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.space.AllocatorTransaction;
@@ -189,7 +189,7 @@ final class TransactionDataChanges {
      * Compresses each 64 KiB unit of a write, and returns the results. An empty result means that the unit is to be
      * stored uncompressed. A write of several units is compressed on a worker thread.
      */
-    List<Bytes> compress(Compression how, List<BlocksToWrite> units) {
+    List<Bytes> compress(CompressionPolicy how, List<BlocksToWrite> units) {
         record Compressed(List<Bytes> units) {}
         Supplier<@Nullable Object> work = () -> new Compressed(units.stream()
                 .map(unit -> Compressor.compress(how, unit.detached()))
@@ -251,7 +251,7 @@ final class TransactionDataChanges {
      * Adds the changed extent maps, reference counts and pool usage to the database batch, and makes them visible to
      * later transactions. Returns the device writes and the freed blocks.
      */
-    BlockChanges commit(KeyValueBatch batch, long number) {
+    DataDeviceChanges commit(KeyValueBatch batch, long number) {
         for (Map.Entry<ExtentMapShard.Key, ExtentMapShard> one : shards.entrySet()) {
             if (one.getValue().isEmpty()) {
                 batch.delete(ColumnFamily.EXTENTS, one.getKey().toArray());
@@ -267,6 +267,6 @@ final class TransactionDataChanges {
         if (staged instanceof StagedData some) {
             usedStaged.forEach(some::used);
         }
-        return new BlockChanges(direct, List.copyOf(deferred.values()), space.commit(batch, number));
+        return new DataDeviceChanges(direct, List.copyOf(deferred.values()), space.commit(batch, number));
     }
 }

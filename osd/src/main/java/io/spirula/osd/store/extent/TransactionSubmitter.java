@@ -1,13 +1,13 @@
 package io.spirula.osd.store.extent;
 
 import io.spirula.osd.store.CacheMissException;
-import io.spirula.osd.store.Compression;
-import io.spirula.osd.store.NonBlockingAttempt;
+import io.spirula.osd.store.CompressionPolicy;
+import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.TransactionBacklog;
 import io.spirula.osd.store.disk.BlockFile;
-import io.spirula.osd.store.journal.BlockChanges;
+import io.spirula.osd.store.journal.DataDeviceChanges;
 import io.spirula.osd.store.journal.DeferredWriteBack;
 import io.spirula.osd.store.journal.JournalCommitter.ApplyUrgency;
 import io.spirula.osd.store.kv.KeyValueBatch;
@@ -42,7 +42,7 @@ final class TransactionSubmitter {
     private final KeyValueBatch batch = new KeyValueBatch(64 << 10);
 
     final TransactionBacklog backlog = new TransactionBacklog(this::apply);
-    LongFunction<Compression> compression = _ -> Compression.NONE;
+    LongFunction<CompressionPolicy> compression = _ -> CompressionPolicy.NONE;
 
     /** Whether the backlog is being applied with reads that wait for the disk. */
     private boolean finishing;
@@ -89,7 +89,7 @@ final class TransactionSubmitter {
         }
         if (!backlog.precedes(transaction) && mayProceed(transaction)) {
             try {
-                if (apply(transaction, committed, NonBlockingAttempt.FIRST, false)) {
+                if (apply(transaction, committed, NonBlockingStoreAttempt.FIRST, false)) {
                     return;
                 }
             } catch (CacheMissException e) {
@@ -184,15 +184,18 @@ final class TransactionSubmitter {
      * @throws StoreException of kind DAMAGED if the transaction needs damaged metadata
      */
     private boolean apply(
-            Transaction transaction, Runnable committed, @Nullable NonBlockingAttempt attempt, boolean skipsDamaged) {
-        TransactionWriter writer = new TransactionWriter(store, compression, batch, transaction);
+            Transaction transaction,
+            Runnable committed,
+            @Nullable NonBlockingStoreAttempt attempt,
+            boolean skipsDamaged) {
+        TransactionBatchBuilder writer = new TransactionBatchBuilder(store, compression, batch, transaction);
         if (skipsDamaged) {
             writer.skipDamaged();
         }
-        TransactionWriter.BuildResult built;
-        NonBlockingAttempt before = store.reads().enter(attempt);
+        TransactionBatchBuilder.BuildResult built;
+        NonBlockingStoreAttempt before = store.reads().enter(attempt);
         try {
-            if (attempt != NonBlockingAttempt.FIRST) {
+            if (attempt != NonBlockingStoreAttempt.FIRST) {
                 writer.findRecords();
             }
             built = writer.build();
@@ -221,13 +224,18 @@ final class TransactionSubmitter {
      * Builds and submits an internal change of the store, such as the deletion of removed objects. Any error other than
      * a cache miss fails the store.
      *
-     * @throws CacheMissException without any effect, on a cache miss in a {@link NonBlockingAttempt}
+     * @throws CacheMissException without any effect, on a cache miss in a {@link NonBlockingStoreAttempt}
      */
     void submitOwn(
-            Function<TransactionWriter, TransactionWriter.BuildResult> build, Runnable done, ApplyUrgency visible) {
+            Function<TransactionBatchBuilder, TransactionBatchBuilder.BuildResult> build,
+            Runnable done,
+            ApplyUrgency visible) {
         try {
             if (!ended) {
-                submit(build.apply(new TransactionWriter(store, compression, batch, new Transaction())), done, visible);
+                submit(
+                        build.apply(new TransactionBatchBuilder(store, compression, batch, new Transaction())),
+                        done,
+                        visible);
             }
         } catch (StoreException e) {
             fail(e);
@@ -236,9 +244,9 @@ final class TransactionSubmitter {
         }
     }
 
-    private void submit(TransactionWriter.BuildResult built, Runnable committed, ApplyUrgency visible) {
+    private void submit(TransactionBatchBuilder.BuildResult built, Runnable committed, ApplyUrgency visible) {
         long number = store.committer().nextNumber();
-        BlockChanges blocks = built.blocks();
+        DataDeviceChanges blocks = built.blocks();
         int metadataBytes = batch.size();
         long dataBytes = blocks.directBytes() + (long) blocks.deferred().size() * BlockFile.BLOCK;
         store.writeBack().submitted(number, blocks);

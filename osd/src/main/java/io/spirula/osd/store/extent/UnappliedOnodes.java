@@ -1,7 +1,7 @@
 package io.spirula.osd.store.extent;
 
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.CollectionHashRange;
 import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.journal.JournalCommitter;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ public final class UnappliedOnodes {
      * @param objects the onodes; null for removed objects
      * @param omaps the numbers of the objects whose omap changes, and of the pages that change
      */
-    record Changes(Map<OnodeKey, @Nullable Onode> objects, Set<Long> omaps) {}
+    record TransactionOnodeChanges(Map<OnodeKey, @Nullable Onode> objects, Set<Long> omaps) {}
 
     /**
      * The newest unapplied version of a value.
@@ -43,7 +43,7 @@ public final class UnappliedOnodes {
      *
      * @param number the transaction's number in the {@link JournalCommitter}
      */
-    void add(Changes changes, long number) {
+    void add(TransactionOnodeChanges changes, long number) {
         newest = number;
         for (Map.Entry<OnodeKey, @Nullable Onode> record : changes.objects.entrySet()) {
             objects.put(record.getKey(), new LatestVersion<>(number, record.getValue()));
@@ -126,7 +126,7 @@ public final class UnappliedOnodes {
      * @param range the removed collection's hash range
      * @param limit the first {@linkplain Onode#serial serial number} assigned after the removal
      */
-    boolean hasBelow(CollectionRange range, long limit) {
+    boolean hasBelow(CollectionHashRange range, long limit) {
         return objects.entrySet().stream()
                 .anyMatch(e -> e.getValue().value != null
                         && RemovedCollectionRanges.has(range, e.getKey())

@@ -46,7 +46,7 @@ public final class DeferredWriteBack {
         void failed(StoreException why);
     }
 
-    private record DurableTransaction(long number, BlockChanges changes) {}
+    private record DurableTransaction(long number, DataDeviceChanges changes) {}
 
     private final BlockIo io;
     private final IoWorkers workers;
@@ -111,7 +111,7 @@ public final class DeferredWriteBack {
         blocks.forEach(small::put);
     }
 
-    public void submitted(long number, BlockChanges changes) {
+    public void submitted(long number, DataDeviceChanges changes) {
         submitted = number;
         for (BlockWrite write : changes.direct()) {
             PooledBuffer.retain(write.data());
@@ -124,7 +124,7 @@ public final class DeferredWriteBack {
         unsettledBlocks += changes.deferred().size();
     }
 
-    public void durable(long number, BlockChanges changes) {
+    public void durable(long number, DataDeviceChanges changes) {
         durable = number;
         for (BlockWrite write : changes.direct()) {
             large.remove(write.address());
@@ -132,8 +132,8 @@ public final class DeferredWriteBack {
             PooledBuffer.release(write.data());
         }
         if (!changes.deferred().isEmpty() || !changes.freed().isEmpty()) {
-            unsettled.add(
-                    new DurableTransaction(number, new BlockChanges(List.of(), changes.deferred(), changes.freed())));
+            unsettled.add(new DurableTransaction(
+                    number, new DataDeviceChanges(List.of(), changes.deferred(), changes.freed())));
         }
         proceed();
     }
@@ -251,7 +251,7 @@ public final class DeferredWriteBack {
         settled = Math.max(settled, reads.isEmpty() ? durable : Math.min(durable, reads.firstKey()));
         boolean hasFreed = false;
         while (!unsettled.isEmpty() && unsettled.peek().number <= settled) {
-            BlockChanges changes = unsettled.remove().changes;
+            DataDeviceChanges changes = unsettled.remove().changes;
             unsettledBlocks -= changes.deferred().size();
             for (BlockWrite write : changes.deferred()) {
                 ready.put(write);

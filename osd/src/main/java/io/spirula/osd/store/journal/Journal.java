@@ -98,7 +98,7 @@ public final class Journal {
      * least one.
      */
     private boolean replay(Position from, Consumer<Bytes> reader) throws IOException {
-        Input in = new Input(files.get(from.file), from.offset);
+        JournalFileReader in = new JournalFileReader(files.get(from.file), from.offset);
         Position at = from;
         for (byte[] header = new byte[HEADER]; in.read(header); in.skipPadding()) {
             ByteBuffer fields = ByteBuffer.wrap(header);
@@ -130,7 +130,7 @@ public final class Journal {
         byte[] header = new byte[HEADER];
         ByteBuffer fields = ByteBuffer.wrap(header);
         for (Position from : List.of(end, end.inOtherFile())) {
-            Input in = new Input(files.get(from.file), from.offset);
+            JournalFileReader in = new JournalFileReader(files.get(from.file), from.offset);
             try {
                 for (int at = 0; at < SEARCHED && in.read(header); at += BlockFile.BLOCK) {
                     if (fields.getLong(0) == end.identifier) {
@@ -203,7 +203,7 @@ public final class Journal {
     }
 
     /** Reads a file from an offset on, through the journal's buffer. */
-    private final class Input {
+    private final class JournalFileReader {
         private final BlockFile file;
 
         /** The offset in the file that follows the bytes in the buffer. */
@@ -212,7 +212,7 @@ public final class Journal {
         /** The number of bytes that one operation reads. */
         private int step = BUFFER;
 
-        Input(BlockFile file, long offset) {
+        JournalFileReader(BlockFile file, long offset) {
             this.file = file;
             next = offset;
             buffer.clear().limit(0);

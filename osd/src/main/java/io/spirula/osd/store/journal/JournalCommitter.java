@@ -119,7 +119,7 @@ public final class JournalCommitter {
     private final CommitPacing pacing;
     private final Executor reactor;
     private final Listener listener;
-    private final IoWorkers.CommitLoop loop;
+    private final IoWorkers.CommitThreadHandle loop;
 
     /** The commit groups that wait to be written. Also the lock for {@link #spare} and {@link #wakesAt}. */
     private final ArrayDeque<CommitGroup> waiting = new ArrayDeque<>();
@@ -184,7 +184,7 @@ public final class JournalCommitter {
      *
      * @param committed runs when the transaction is durable
      */
-    public void add(KeyValueBatch batch, BlockChanges blocks, ApplyUrgency visible, Runnable committed) {
+    public void add(KeyValueBatch batch, DataDeviceChanges blocks, ApplyUrgency visible, Runnable committed) {
         added++;
         long directBytes = blocks.directBytes();
         synchronized (waiting) {

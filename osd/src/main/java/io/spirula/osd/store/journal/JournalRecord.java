@@ -27,7 +27,7 @@ public final class JournalRecord {
     private static final int FREE = 2;
 
     /** Receives the segments of a journal record during replay, in the order in which the methods are declared. */
-    interface Reader {
+    interface ReplaySegmentVisitor {
         void writtenBack(long sequence);
 
         void metadata(Bytes batch);
@@ -43,7 +43,7 @@ public final class JournalRecord {
     private int dataBytes;
 
     /** Adds a copy of a transaction's batch, and references to its data. */
-    void add(KeyValueBatch batch, BlockChanges blocks) {
+    void add(KeyValueBatch batch, DataDeviceChanges blocks) {
         metadata.addAll(batch);
         for (BlockWrite write : blocks.deferred()) {
             steps.u8(WRITE).u64(write.address()).u32(write.blocks());
@@ -89,7 +89,7 @@ public final class JournalRecord {
         dataBytes = 0;
     }
 
-    static void read(Bytes encoded, Reader reader) {
+    static void read(Bytes encoded, ReplaySegmentVisitor reader) {
         Decoder in = new Decoder(encoded);
         reader.writtenBack(in.u64());
         int metadataBytes = in.i32();

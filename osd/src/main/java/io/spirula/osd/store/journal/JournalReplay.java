@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <p>A deferred write is dropped if its block became free later, because a direct write may have used the block since.
  */
-public final class JournalReplay implements JournalRecord.Reader {
+public final class JournalReplay implements JournalRecord.ReplaySegmentVisitor {
     /**
      * A deferred write of one block that the replay has found.
      *

@@ -104,7 +104,7 @@ public final class KeyValueBatch {
 
     /** Deletes all keys that begin with {@code prefix} in big-endian order. */
     public void deleteAll(ColumnFamily family, long prefix) {
-        deleteRange(family, OmapPages.start(prefix), OmapPages.start(prefix + 1));
+        deleteRange(family, PackedOmapDescriptor.start(prefix), PackedOmapDescriptor.start(prefix + 1));
     }
 
     /** Adds the records of another batch, which is in RocksDB's format. */
@@ -140,7 +140,7 @@ public final class KeyValueBatch {
     }
 
     /** The kinds of records. */
-    public enum Kind {
+    public enum BatchRecordType {
         PUT,
         DELETE,
         DELETE_RANGE
@@ -153,7 +153,7 @@ public final class KeyValueBatch {
          *
          * @param value empty for a deletion, and the end for that of a range
          */
-        void visit(Kind kind, ColumnFamily family, Bytes key, Bytes value);
+        void visit(BatchRecordType kind, ColumnFamily family, Bytes key, Bytes value);
     }
 
     /** Passes all records to {@code visitor}, in their order. */
@@ -174,7 +174,9 @@ public final class KeyValueBatch {
                 in.skip();
                 in.skip();
             } else {
-                Kind kind = tag == VALUE ? Kind.PUT : tag == DELETION ? Kind.DELETE : Kind.DELETE_RANGE;
+                BatchRecordType kind = tag == VALUE
+                        ? BatchRecordType.PUT
+                        : tag == DELETION ? BatchRecordType.DELETE : BatchRecordType.DELETE_RANGE;
                 visitor.visit(kind, family, in.slice(), tag == DELETION ? Bytes.EMPTY : in.slice());
             }
         }

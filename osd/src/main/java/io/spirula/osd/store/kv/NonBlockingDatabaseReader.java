@@ -2,7 +2,7 @@ package io.spirula.osd.store.kv;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.CacheMissException;
-import io.spirula.osd.store.NonBlockingAttempt;
+import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the database on the reactor. Within a {@link NonBlockingAttempt}, a cache miss throws
+ * Reads the database on the reactor. Within a {@link NonBlockingStoreAttempt}, a cache miss throws
  * {@link CacheMissException} instead of blocking on the disk. Outside of an attempt, reads block.
  */
 public final class NonBlockingDatabaseReader {
@@ -25,7 +25,7 @@ public final class NonBlockingDatabaseReader {
     private final KeyValueDatabase db;
     private final InlineReadPolicy direct;
     public final OmapPageLookup lookups = new OmapPageLookup(pages());
-    private @Nullable NonBlockingAttempt attempt;
+    private @Nullable NonBlockingStoreAttempt attempt;
 
     public NonBlockingDatabaseReader(KeyValueDatabase db, InlineReadPolicy direct) {
         this.db = db;
@@ -43,11 +43,11 @@ public final class NonBlockingDatabaseReader {
     }
 
     /**
-     * Makes the following reads part of the given {@link NonBlockingAttempt}, or lets them block if {@code now} is
+     * Makes the following reads part of the given {@link NonBlockingStoreAttempt}, or lets them block if {@code now} is
      * null. Returns the previous attempt, which the caller restores afterwards.
      */
-    public @Nullable NonBlockingAttempt enter(@Nullable NonBlockingAttempt now) {
-        NonBlockingAttempt before = attempt;
+    public @Nullable NonBlockingStoreAttempt enter(@Nullable NonBlockingStoreAttempt now) {
+        NonBlockingStoreAttempt before = attempt;
         attempt = now;
         return before;
     }
@@ -58,7 +58,7 @@ public final class NonBlockingDatabaseReader {
     }
 
     public byte @Nullable [] find(ColumnFamily family, byte[] key) {
-        NonBlockingAttempt now = attempt;
+        NonBlockingStoreAttempt now = attempt;
         if (now == null) {
             return db.find(family, key);
         }
@@ -127,7 +127,7 @@ public final class NonBlockingDatabaseReader {
 
     private void each(
             ColumnFamily family, byte[] first, byte[] last, long readAhead, BiPredicate<byte[], byte[]> visitor) {
-        NonBlockingAttempt now = attempt;
+        NonBlockingStoreAttempt now = attempt;
         if (now == null) {
             db.each(family, first, last, visitor);
             return;
@@ -150,7 +150,7 @@ public final class NonBlockingDatabaseReader {
      * Has a worker thread run {@code load} to fill the database's cache, by throwing {@code CacheMissException}.
      * Returns normally when the operation is retried after that load.
      */
-    private void requireLoaded(NonBlockingAttempt now, ColumnFamily family, byte[] key, Runnable load) {
+    private void requireLoaded(NonBlockingStoreAttempt now, ColumnFamily family, byte[] key, Runnable load) {
         ReadKey where = new ReadKey(family, Bytes.wrap(key));
         if (!now.hasRead(where)) {
             throw new CacheMissException(where, () -> {
@@ -165,17 +165,17 @@ public final class NonBlockingDatabaseReader {
     }
 
     /** Returns a range scanner with read-ahead over a column family that stores omaps. */
-    public OmapPages.Database omaps(ColumnFamily family) {
+    public PackedOmapDescriptor.OmapRangeScanner omaps(ColumnFamily family) {
         return (first, end, visitor) -> each(family, first, end, visitor);
     }
 
     /** Returns a range scanner without read-ahead, for the look-up of single omap pages. */
-    public OmapPages.Database pages() {
+    public PackedOmapDescriptor.OmapRangeScanner pages() {
         return (first, end, visitor) -> each(ColumnFamily.OMAP, first, end, 1, visitor);
     }
 
     /**
-     * Runs a slow read and returns its result. In a {@link NonBlockingAttempt}, the first call throws
+     * Runs a slow read and returns its result. In a {@link NonBlockingStoreAttempt}, the first call throws
      * {@link CacheMissException} to move the read to a worker thread, and the retry gets the result.
      */
     public @Nullable Object fromDisk(Object key, Supplier<@Nullable Object> read) {

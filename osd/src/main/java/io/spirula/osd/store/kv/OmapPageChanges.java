@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.OmapPairs;
-import io.spirula.osd.store.kv.OmapPages.Page;
+import io.spirula.osd.store.kv.PackedOmapDescriptor.Page;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,10 +15,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction's changes to an omap's {@linkplain OmapPages pages}, the database values that each pack many entries.
- * A large batch whose keys sort after all existing pages is stored as new pages, which needs no read. Any other change
- * first unpacks the affected pages into individual entries. So each entry is written at most twice, and pages leave no
- * garbage.
+ * One transaction's changes to an omap's {@linkplain PackedOmapDescriptor pages}, the database values that each pack
+ * many entries. A large batch whose keys sort after all existing pages is stored as new pages, which needs no read. Any
+ * other change first unpacks the affected pages into individual entries. So each entry is written at most twice, and
+ * pages leave no garbage.
  */
 public final class OmapPageChanges {
     /** The target size of an omap page in bytes. */
@@ -48,13 +48,13 @@ public final class OmapPageChanges {
         }
     }
 
-    private final OmapPages.Database db;
+    private final PackedOmapDescriptor.OmapRangeScanner db;
     private final KeyValueBatch batch;
     private final ColumnFamily family;
     private final long singles;
 
     /** The omap's packed pages as they are stored in the database, before this transaction's changes. */
-    private final OmapPages stored;
+    private final PackedOmapDescriptor stored;
 
     private final TreeMap<Bytes, Page> added = new TreeMap<>();
     private final Set<Bytes> unpacked = new HashSet<>(0);
@@ -66,7 +66,7 @@ public final class OmapPageChanges {
      */
     private Range free = new Range(Bytes.EMPTY, Bytes.EMPTY);
 
-    private OmapPages pages;
+    private PackedOmapDescriptor pages;
 
     /**
      * Begins one transaction's changes of an omap's pages.
@@ -74,7 +74,11 @@ public final class OmapPageChanges {
      * @param singles the number that begins the keys of the omap's individually stored entries
      */
     public OmapPageChanges(
-            OmapPages.Database db, KeyValueBatch batch, ColumnFamily family, long singles, OmapPages pages) {
+            PackedOmapDescriptor.OmapRangeScanner db,
+            KeyValueBatch batch,
+            ColumnFamily family,
+            long singles,
+            PackedOmapDescriptor pages) {
         this.db = db;
         this.batch = batch;
         this.family = family;
@@ -84,7 +88,7 @@ public final class OmapPageChanges {
     }
 
     /** Returns the omap's packed pages, including this transaction's changes so far. */
-    public OmapPages pages() {
+    public PackedOmapDescriptor pages() {
         return pages;
     }
 
@@ -108,7 +112,7 @@ public final class OmapPageChanges {
             batch.put(family, pages.number(), page.last(), page.pairs());
             added.put(page.last(), page);
         }
-        pages = new OmapPages(
+        pages = new PackedOmapDescriptor(
                 pages.number(), pages.count() + cut.size(), cut.getLast().last().compact());
     }
 
@@ -170,7 +174,8 @@ public final class OmapPageChanges {
             return;
         }
         free(List.of(first, end));
-        batch.deleteRange(family, OmapPages.key(pages.number(), first), OmapPages.key(pages.number(), end));
+        batch.deleteRange(
+                family, PackedOmapDescriptor.key(pages.number(), first), PackedOmapDescriptor.key(pages.number(), end));
         added.subMap(first, end).clear();
         removed.add(new Range(first, end));
     }
@@ -184,13 +189,13 @@ public final class OmapPageChanges {
 
     private void unpack(Page page) {
         free = new Range(page.first(), ObjectStore.keyAfter(page.last()));
-        new OmapPages.Cursor(List.of(page), Bytes.EMPTY).visitBefore(free.end, (key, value) -> {
+        new PackedOmapDescriptor.Cursor(List.of(page), Bytes.EMPTY).visitBefore(free.end, (key, value) -> {
             batch.put(family, singles, key, value);
             return true;
         });
-        batch.delete(family, OmapPages.key(pages.number(), page.last()));
+        batch.delete(family, PackedOmapDescriptor.key(pages.number(), page.last()));
         added.remove(page.last());
         unpacked.add(page.last());
-        pages = new OmapPages(pages.number(), pages.count() - 1, pages.last());
+        pages = new PackedOmapDescriptor(pages.number(), pages.count() - 1, pages.last());
     }
 }

@@ -2,7 +2,7 @@ package io.spirula.osd.store.kv;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.ObjectStore;
-import io.spirula.osd.store.kv.OmapPages.Page;
+import io.spirula.osd.store.kv.PackedOmapDescriptor.Page;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -10,25 +10,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up omap keys in {@linkplain OmapPages pages}, the database values that each hold a sorted run of omap entries.
- * Remembers the key ranges between two pages, so that a lookup of an absent key there needs no database search. Such a
- * range stays empty, because pages are only appended. Only the reactor may call the methods.
+ * Looks up omap keys in {@linkplain PackedOmapDescriptor pages}, the database values that each hold a sorted run of
+ * omap entries. Remembers the key ranges between two pages, so that a lookup of an absent key there needs no database
+ * search. Such a range stays empty, because pages are only appended. Only the reactor may call the methods.
  */
 public final class OmapPageLookup {
     private static final int MAX_OMAPS = 256;
     private static final int MAX_GAPS = 8;
 
-    private final OmapPages.Database db;
+    private final PackedOmapDescriptor.OmapRangeScanner db;
 
     /** The known key ranges between omap pages, as start and exclusive end, by the key prefix of the omap's pages. */
     private final LinkedHashMap<Long, NavigableMap<Bytes, Bytes>> gaps = new LinkedHashMap<>(16, 0.75f, true);
 
-    public OmapPageLookup(OmapPages.Database db) {
+    public OmapPageLookup(PackedOmapDescriptor.OmapRangeScanner db) {
         this.db = db;
     }
 
     /** Returns the value of a key, or null if no page has the key. The database must have all changes of the pages. */
-    public @Nullable Bytes find(OmapPages pages, Bytes key) {
+    public @Nullable Bytes find(PackedOmapDescriptor pages, Bytes key) {
         if (!pages.reach(key) || isInGap(pages, key)) {
             return null;
         }
@@ -40,13 +40,13 @@ public final class OmapPageLookup {
         return null;
     }
 
-    private boolean isInGap(OmapPages pages, Bytes key) {
+    private boolean isInGap(PackedOmapDescriptor pages, Bytes key) {
         NavigableMap<Bytes, Bytes> known = gaps.get(pages.number());
         Map.Entry<Bytes, Bytes> gap = known == null ? null : known.floorEntry(key);
         return gap != null && key.compareTo(gap.getValue()) < 0;
     }
 
-    private void remember(OmapPages pages, Bytes first, Bytes end) {
+    private void remember(PackedOmapDescriptor pages, Bytes first, Bytes end) {
         if (first.size() > OmapPageChanges.LONGEST_KEY) {
             return;
         }

@@ -21,13 +21,13 @@ public final class OmapReadAhead {
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
     /** Passes the pairs of an omap from a key on to a visitor, until that returns false. */
-    public interface Source {
+    public interface OmapEntrySource {
         void visit(Bytes first, BiPredicate<Bytes, Bytes> visitor);
     }
 
     private record Pair(Bytes key, Bytes value) {}
 
-    private static final class Listing {
+    private static final class ClientListingState {
         /**
          * The smallest key that the client's next listing request may ask for. Some clients start a request at the last
          * key of the previous reply.
@@ -40,7 +40,7 @@ public final class OmapReadAhead {
         /** The omap entries from {@link #next} on that have been read ahead. */
         private volatile List<Pair> pairs = List.of();
 
-        Listing(Bytes next, Bytes latest) {
+        ClientListingState(Bytes next, Bytes latest) {
             this.next = next;
             this.latest = latest;
         }
@@ -51,7 +51,7 @@ public final class OmapReadAhead {
     }
 
     private final Executor readers;
-    private final LinkedHashMap<Long, Listing> listings = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, ClientListingState> listings = new LinkedHashMap<>();
 
     public OmapReadAhead(Executor readers) {
         this.readers = readers;
@@ -69,8 +69,13 @@ public final class OmapReadAhead {
      * @param here reads on the reactor
      * @param elsewhere reads on any thread. It ends early instead of throwing an exception.
      */
-    public void visit(long object, Bytes first, Source here, Source elsewhere, BiPredicate<Bytes, Bytes> visitor) {
-        Listing known = listings.get(object);
+    public void visit(
+            long object,
+            Bytes first,
+            OmapEntrySource here,
+            OmapEntrySource elsewhere,
+            BiPredicate<Bytes, Bytes> visitor) {
+        ClientListingState known = listings.get(object);
         boolean continues = known != null && known.continuesAt(first);
         TrackingVisitor page = new TrackingVisitor(visitor);
         if (known != null && continues) {
@@ -84,7 +89,7 @@ public final class OmapReadAhead {
             here.visit(page.last == null ? first : ObjectStore.keyAfter(page.last), page);
         }
         if (page.count >= LONG_PAGE && page.stop != null && page.last != null) {
-            Listing listing = new Listing(page.last, ObjectStore.keyAfter(page.stop));
+            ClientListingState listing = new ClientListingState(page.last, ObjectStore.keyAfter(page.stop));
             listings.putLast(object, listing);
             if (listings.size() > MAX_LISTINGS) {
                 listings.pollFirstEntry();
@@ -97,7 +102,7 @@ public final class OmapReadAhead {
         }
     }
 
-    private static List<Pair> read(Source source, Bytes first, int count) {
+    private static List<Pair> read(OmapEntrySource source, Bytes first, int count) {
         List<Pair> pairs = new ArrayList<>(count);
         long[] bytes = {0};
         source.visit(first, (key, value) -> {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OverlayDatabase implements KeyValueDatabase {
     /** The in-memory changes of one column family. */
-    private static final class Changes {
+    private static final class ColumnFamilyOverlay {
         /** The values by key; null for a deleted key. */
         final TreeMap<Bytes, @Nullable Bytes> pairs = new TreeMap<>();
 
@@ -49,14 +49,14 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     private final KeyValueDatabase below;
-    private final List<Changes> families =
-            Stream.of(ColumnFamily.values()).map(_ -> new Changes()).toList();
+    private final List<ColumnFamilyOverlay> families =
+            Stream.of(ColumnFamily.values()).map(_ -> new ColumnFamilyOverlay()).toList();
 
     public OverlayDatabase(KeyValueDatabase below) {
         this.below = below;
     }
 
-    private Changes changes(ColumnFamily family) {
+    private ColumnFamilyOverlay changes(ColumnFamily family) {
         return families.get(family.number());
     }
 
@@ -120,12 +120,12 @@ public final class OverlayDatabase implements KeyValueDatabase {
 
     /** Merges the overlay's changes into an iteration over the underlying database. */
     private static final class MergingVisitor implements BiPredicate<byte[], byte[]> {
-        private final Changes changes;
+        private final ColumnFamilyOverlay changes;
         private final BiPredicate<byte[], byte[]> visitor;
         private Map.@Nullable Entry<Bytes, @Nullable Bytes> next;
         private boolean goesOn = true;
 
-        MergingVisitor(Changes changes, byte[] first, BiPredicate<byte[], byte[]> visitor) {
+        MergingVisitor(ColumnFamilyOverlay changes, byte[] first, BiPredicate<byte[], byte[]> visitor) {
             this.changes = changes;
             this.visitor = visitor;
             next = changes.pairs.ceilingEntry(Bytes.wrap(first));

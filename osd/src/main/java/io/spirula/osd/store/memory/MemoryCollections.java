@@ -1,8 +1,8 @@
 package io.spirula.osd.store.memory;
 
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.CollectionHashRange;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.CollectionRange;
 import io.spirula.osd.store.CollectionRanges;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.PoolUsage;
@@ -90,7 +90,7 @@ public final class MemoryCollections {
      * @throws IllegalStateException if the collection does not exist
      */
     public Stream<Map.Entry<ObjectId, MemoryObject>> objects(CollectionId id, ObjectId from, ObjectId to) {
-        CollectionRange range = ranges.range(id);
+        CollectionHashRange range = ranges.range(id);
         return range.spans(from, to).stream()
                 .flatMap(part -> all(range.shard()).subMap(part.first(), part.end()).entrySet().stream());
     }
@@ -113,7 +113,7 @@ public final class MemoryCollections {
     /** Returns an object, or null if the collection or the object does not exist. */
     @Nullable
     public MemoryObject find(CollectionId id, ObjectId object) {
-        CollectionRange range = ranges.find(id);
+        CollectionHashRange range = ranges.find(id);
         return range != null && range.contains(object) ? all(range.shard()).get(object) : null;
     }
 
@@ -172,7 +172,7 @@ public final class MemoryCollections {
         }
     }
 
-    private void remove(CollectionRange gone) {
+    private void remove(CollectionHashRange gone) {
         all(gone.shard()).entrySet().removeIf(entry -> {
             boolean isGone = gone.contains(entry.getKey());
             if (isGone) {
@@ -211,7 +211,7 @@ public final class MemoryCollections {
     }
 
     private static MemoryObject make(Map<ObjectId, MemoryObject> objects, ObjectChange change) {
-        return objects.computeIfAbsent(change.object(), _ -> new MemoryObject(new BlockData()));
+        return objects.computeIfAbsent(change.object(), _ -> new MemoryObject(new InMemoryObjectData()));
     }
 
     private static Optional<MemoryObject> existing(Map<ObjectId, MemoryObject> objects, ObjectChange change) {

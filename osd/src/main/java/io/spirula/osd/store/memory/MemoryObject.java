@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One object in memory. */
 public final class MemoryObject {
-    public final BlockData data;
+    public final InMemoryObjectData data;
     public final TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
     public final TreeMap<Bytes, Bytes> omap = new TreeMap<>();
     public Bytes omapHeader = Bytes.EMPTY;
@@ -35,7 +35,7 @@ public final class MemoryObject {
     /** The usage of this object that is currently included in the pool's and the store's totals. */
     PoolUsage counted = PoolUsage.NONE;
 
-    MemoryObject(BlockData data) {
+    MemoryObject(InMemoryObjectData data) {
         this.data = data;
     }
 
@@ -74,7 +74,7 @@ public final class MemoryObject {
         MemoryObject copy = withDataOf(earlier);
         if (copy.data.size() != data.size()) {
             copy.wrongSize = copy.data.size();
-        } else if (data.size() <= BlockData.BLOCK) {
+        } else if (data.size() <= InMemoryObjectData.BLOCK) {
             copy.data.damage(0);
         }
         return copy;
@@ -115,7 +115,7 @@ public final class MemoryObject {
     }
 
     /** Damages a part of the object. Returns false if the object has no such part, or if it is damaged already. */
-    public boolean damage(MemoryStore.DamageTarget part) {
+    public boolean damage(MemoryStore.DamagedObjectPart part) {
         return switch (part) {
             case BLOCK -> data.damage(0);
             case PAIR -> !omap.isEmpty() && damagedPairs.add(omap.firstKey());

@@ -5,12 +5,12 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CacheMissException;
-import io.spirula.osd.store.ClonedSnaps;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.NonBlockingAttempt;
+import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
+import io.spirula.osd.store.SnapSetCloneDecoder;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.TransactionBacklog;
@@ -30,27 +30,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object store in memory, for tests and for clusters within one process. Its durable data is on a {@link Disk}, on
- * which another store can be opened later. Transactions that were not committed when a store crashed are not on the
- * disk.
+ * An object store in memory, for tests and for clusters within one process. Its durable data is on a
+ * {@link CommittedContents}, on which another store can be opened later. Transactions that were not committed when a
+ * store crashed are not on the disk.
  */
 public final class MemoryStore implements ObjectStore {
     /**
      * A simulated disk with everything that was committed. It never loses data that was synced, but a test can replace
      * it, restore an earlier image, damage parts of objects, or change its size.
      */
-    public static final class Disk {
+    public static final class CommittedContents {
         private MemoryCollections durable = new MemoryCollections();
         private long totalBytes;
         private Runnable afterWrite = () -> {};
         private Supplier<Duration> operationAge = () -> Duration.ZERO;
 
         /** Creates a disk as large as the Java heap may grow. */
-        public Disk() {
+        public CommittedContents() {
             this(Runtime.getRuntime().maxMemory());
         }
 
-        public Disk(long totalBytes) {
+        public CommittedContents(long totalBytes) {
             this.totalBytes = totalBytes;
         }
 
@@ -161,7 +161,7 @@ public final class MemoryStore implements ObjectStore {
         }
     }
 
-    /** Selects what {@link Disk#loseWrites} reverts: the whole object, its onode or its data. */
+    /** Selects what {@link CommittedContents#loseWrites} reverts: the whole object, its onode or its data. */
     public enum LostWriteScope {
         ALL,
         RECORD,
@@ -185,7 +185,7 @@ public final class MemoryStore implements ObjectStore {
         }
     }
 
-    private final Disk disk;
+    private final CommittedContents disk;
     private final MemoryCollections live;
     private final CommitScheduler syncer;
     private final Executor reads;
@@ -193,17 +193,17 @@ public final class MemoryStore implements ObjectStore {
     private final ArrayDeque<UncommittedTransaction> pending = new ArrayDeque<>();
     private final TransactionBacklog backlog = new TransactionBacklog(this::apply);
     private boolean finishing;
-    private @Nullable LookUp lookUp;
+    private @Nullable LookUpAttempt lookUp;
     private boolean closed;
     private boolean failed;
     private long compressedBytes;
 
     /** Creates a store with a disk of its own. It commits transactions in the reactor's next turn. */
     public MemoryStore(Reactor reactor) {
-        this(new Disk(), reactor::execute);
+        this(new CommittedContents(), reactor::execute);
     }
 
-    public MemoryStore(Disk disk, CommitScheduler syncer) {
+    public MemoryStore(CommittedContents disk, CommitScheduler syncer) {
         this(disk, syncer, Runnable::run);
     }
 
@@ -213,7 +213,7 @@ public final class MemoryStore implements ObjectStore {
      * @param reads runs the completions of reads and of staged writes on the reactor, immediately or after the time
      *     that a disk would take
      */
-    public MemoryStore(Disk disk, CommitScheduler syncer, Executor reads) {
+    public MemoryStore(CommittedContents disk, CommitScheduler syncer, Executor reads) {
         this(disk, syncer, reads, () -> false);
     }
 
@@ -223,7 +223,7 @@ public final class MemoryStore implements ObjectStore {
      * @param isCold decides for each metadata read and each transaction whether it misses the cache. If it does, the
      *     operation waits until {@code reads} runs it again
      */
-    public MemoryStore(Disk disk, CommitScheduler syncer, Executor reads, BooleanSupplier isCold) {
+    public MemoryStore(CommittedContents disk, CommitScheduler syncer, Executor reads, BooleanSupplier isCold) {
         this.isCold = isCold;
         this.disk = disk;
         this.syncer = syncer;
@@ -258,7 +258,7 @@ public final class MemoryStore implements ObjectStore {
 
     /** Applies a queued transaction after one simulated cache miss. Returns false while it still waits. */
     private boolean apply(TransactionBacklog.QueuedTransaction one) {
-        if (finishing || one.attempt != NonBlockingAttempt.FIRST) {
+        if (finishing || one.attempt != NonBlockingStoreAttempt.FIRST) {
             sync(one.transaction, one.committed);
             return true;
         }
@@ -294,7 +294,7 @@ public final class MemoryStore implements ObjectStore {
      * @param inMemory the number of reads whose data is in memory, because an earlier attempt has waited for it
      */
     private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, int inMemory) {
-        LookUp now = new LookUp(inMemory);
+        LookUpAttempt now = new LookUpAttempt(inMemory);
         lookUp = now;
         T found;
         try {
@@ -314,11 +314,11 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /** One attempt of a look-up, which counts its reads to simulate cache misses. */
-    private final class LookUp {
+    private final class LookUpAttempt {
         private final int inMemory;
         private int reads;
 
-        LookUp(int inMemory) {
+        LookUpAttempt(int inMemory) {
             this.inMemory = inMemory;
         }
 
@@ -432,7 +432,7 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /** The parts of an object that can be damaged. */
-    public enum DamageTarget {
+    public enum DamagedObjectPart {
         /** The first block of the object's data. */
         BLOCK,
         /** The first pair of the object's omap. */
@@ -449,7 +449,7 @@ public final class MemoryStore implements ObjectStore {
      * Damages a part of an object, on the disk and for reads of this store. Returns false if there is no such part, if
      * it is damaged already, or if a change of the object is not durable yet, because that would replace the onode.
      */
-    public boolean damage(CollectionId collection, ObjectId object, DamageTarget part) {
+    public boolean damage(CollectionId collection, ObjectId object, DamagedObjectPart part) {
         MemoryObject durable = disk.durable.find(collection, object);
         MemoryObject seen = live.find(collection, object);
         return durable != null
@@ -534,7 +534,7 @@ public final class MemoryStore implements ObjectStore {
         awaitListing(collection);
         return live.objects(collection, from, ObjectId.MAX)
                 .filter(e -> e.getKey().snap() == ObjectId.HEAD)
-                .filter(e -> ClonedSnaps.of(e.getValue().attributes.get(SnapSet.ATTRIBUTE))
+                .filter(e -> SnapSetCloneDecoder.of(e.getValue().attributes.get(SnapSet.ATTRIBUTE))
                         .contains(snapshot))
                 .map(Map.Entry::getKey)
                 .limit(max)
@@ -548,11 +548,11 @@ public final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public Usage usage() {
+    public DiskSpaceUsage usage() {
         PoolUsage all = live.usage();
         long total = disk.totalBytes;
         long free = Math.max(0, total - all.allocated() - all.omap());
-        return new Usage(total, free, all.allocated(), all.omap(), 0, Long.MAX_VALUE, compressedBytes);
+        return new DiskSpaceUsage(total, free, all.allocated(), all.omap(), 0, Long.MAX_VALUE, compressedBytes);
     }
 
     @Override

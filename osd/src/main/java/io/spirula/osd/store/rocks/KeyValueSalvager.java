@@ -1,7 +1,7 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.osd.store.StoreException;
-import io.spirula.osd.store.extent.ObjectKeys;
+import io.spirula.osd.store.extent.ObjectKeyCodec;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ final class KeyValueSalvager {
     }
 
     private void scan() {
-        for (byte[] from = ObjectKeys.FIRST; isBefore(from, ObjectKeys.END); ) {
+        for (byte[] from = ObjectKeyCodec.FIRST; isBefore(from, ObjectKeyCodec.END); ) {
             try (RocksIterator at = db.iterator(family, options)) {
                 for (at.seek(from); at.isValid(); at.next()) {
                     byte[] key = at.key();
@@ -116,7 +116,7 @@ final class KeyValueSalvager {
                 }
             }
         }
-        return ObjectKeys.END;
+        return ObjectKeyCodec.END;
     }
 
     /**

@@ -117,15 +117,15 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
             Path directory, StoreOptions options, long diskBytes, OpenMode mode, List<AbstractNativeReference> owned)
             throws RocksDBException {
         this.owned = owned;
-        Cache cache = own(RocksTuning.cache(options));
+        Cache cache = own(RocksOptionsFactory.cache(options));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (ColumnFamily family : ColumnFamily.values()) {
             descriptors.add(new ColumnFamilyDescriptor(
-                    name(family), own(RocksTuning.family(family, cache, options, diskBytes))));
+                    name(family), own(RocksOptionsFactory.family(family, cache, options, diskBytes))));
         }
         backgroundErrors = own(new CompactionErrorListener());
         space = own(new SstFileManager(Env.getDefault()));
-        DBOptions all = own(RocksTuning.database(options, mode == OpenMode.CREATE))
+        DBOptions all = own(RocksOptionsFactory.database(options, mode == OpenMode.CREATE))
                 .setParanoidChecks(mode == OpenMode.CREATE || mode == OpenMode.WRITE)
                 .setSstFileManager(space)
                 .setListeners(List.of(backgroundErrors));
@@ -301,14 +301,15 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
                 || lacksSpace && Stream.of(ColumnFamily.values()).anyMatch(this::isFarBehind);
         if (lacks != lacksSpace) {
             for (ColumnFamily family : ColumnFamily.values()) {
-                setOptions(family, RocksTuning.stalls(family, !lacks));
+                setOptions(family, RocksOptionsFactory.stalls(family, !lacks));
             }
             lacksSpace = lacks;
         }
     }
 
     private boolean isFarBehind(ColumnFamily family) {
-        return files(family).stream().filter(file -> file.level() == 0).count() >= RocksTuning.slowdownFiles(family);
+        return files(family).stream().filter(file -> file.level() == 0).count()
+                >= RocksOptionsFactory.slowdownFiles(family);
     }
 
     private void setOptions(ColumnFamily family, MutableColumnFamilyOptions options) {

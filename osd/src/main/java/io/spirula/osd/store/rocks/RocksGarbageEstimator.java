@@ -50,7 +50,9 @@ final class RocksGarbageEstimator {
     synchronized void note(KeyValueBatch batch) {
         batch.forEachDeletion((kind, family, key, end) -> {
             deletions += family == ColumnFamily.PGLOG || family == ColumnFamily.SPACE ? 0 : 1;
-            if (kind == KeyValueBatch.Kind.DELETE_RANGE && family == ColumnFamily.OMAP && rangeCount++ < MAX_RANGES) {
+            if (kind == KeyValueBatch.BatchRecordType.DELETE_RANGE
+                    && family == ColumnFamily.OMAP
+                    && rangeCount++ < MAX_RANGES) {
                 ranges.add(new Range(Bytes.wrap(key.toArray()), Bytes.wrap(end.toArray())));
             }
         });

@@ -3,7 +3,7 @@ package io.spirula.osd.store.rocks;
 import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.store.StoreException;
-import io.spirula.osd.store.disk.DataFiles;
+import io.spirula.osd.store.disk.FileBackedDataDevice;
 import io.spirula.osd.store.extent.ExtentStore;
 import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class StoreDirectory implements AutoCloseable {
     /** Returns the link to the data device, or null if the data is in files. */
     @Nullable
     Path device() {
-        return Files.isSymbolicLink(DataFiles.first(path)) ? DataFiles.first(path) : null;
+        return Files.isSymbolicLink(FileBackedDataDevice.first(path)) ? FileBackedDataDevice.first(path) : null;
     }
 
     static boolean exists(Path path) {
@@ -74,8 +74,8 @@ final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates the files of an empty store, for {@link RocksStore#create}. A creation that was interrupted may be
-     * repeated.
+     * Creates the files of an empty store, for {@link RocksExtentStoreFactory#create}. A creation that was interrupted
+     * may be repeated.
      */
     static void create(Path path, @Nullable Path device, @Nullable Path database) {
         try {
@@ -103,9 +103,9 @@ final class StoreDirectory implements AutoCloseable {
             }
             write(path.resolve(LOCK), "");
             link(path.resolve(DATABASE_LINK), database);
-            link(DataFiles.first(path), device);
+            link(FileBackedDataDevice.first(path), device);
             if (device == null) {
-                write(DataFiles.first(path), "");
+                write(FileBackedDataDevice.first(path), "");
             } else {
                 DeviceLabel.write(device, id);
             }

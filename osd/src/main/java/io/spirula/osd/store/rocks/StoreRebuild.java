@@ -2,11 +2,11 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.SnapSet;
-import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.CollectionHashRange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockIo;
-import io.spirula.osd.store.extent.ObjectKeys;
+import io.spirula.osd.store.extent.ObjectKeyCodec;
 import io.spirula.osd.store.extent.OfflineObjectScanner;
 import io.spirula.osd.store.extent.OmapWriter;
 import io.spirula.osd.store.extent.Onode;
@@ -14,14 +14,14 @@ import io.spirula.osd.store.extent.OnodeCatalog;
 import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.extent.RefcountRebuilder;
 import io.spirula.osd.store.extent.RemovedCollectionRanges;
-import io.spirula.osd.store.extent.SnapshotIndex;
+import io.spirula.osd.store.extent.SnapToObjectIndex;
 import io.spirula.osd.store.extent.SortedObjectNumbers;
-import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.extent.StoreFsck;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.journal.JournalReplay;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueBatch;
-import io.spirula.osd.store.kv.OmapPages;
+import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import io.spirula.osd.store.rocks.KeyValueSalvager.LostKeyRange;
 import io.spirula.osd.store.space.DamagedRefcountsException;
 import java.io.IOException;
@@ -81,11 +81,11 @@ public final class StoreRebuild {
      * @throws StoreException without a change of data, if the rebuild fails or the list of collections is damaged
      */
     public static void run(Path directory, StoreOptions options) {
-        run(directory, options, StoreCheck.MEMORY_BYTES);
+        run(directory, options, StoreFsck.MEMORY_BYTES);
     }
 
     static void run(Path directory, StoreOptions options, long memoryBytes) {
-        try (RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.OpenMode.DAMAGED)) {
+        try (RealStoreDevices devices = RealStoreDevices.open(directory, options, RocksDatabase.OpenMode.DAMAGED)) {
             JournalReplay.run(devices.journal(), devices.database())
                     .finish(new BlockIo(devices.data(), () -> 0), devices.newIdentifier());
             Path current = devices.directory().database();
@@ -133,7 +133,7 @@ public final class StoreRebuild {
             put(ColumnFamily.OBJECTS, key, record);
             Onode onode = needsIndex ? Onode.unlessDamaged(record) : null;
             if (onode != null) {
-                SnapshotIndex.update(batch, OnodeKey.of(key), null, onode.attributes.get(SnapSet.ATTRIBUTE));
+                SnapToObjectIndex.update(batch, OnodeKey.of(key), null, onode.attributes.get(SnapSet.ATTRIBUTE));
             }
         });
         rewriteOwnRecords();
@@ -149,7 +149,7 @@ public final class StoreRebuild {
         long omaps = lostPairs.isEmpty() ? 0 : markOmaps(lostPairs);
         List<String> incomplete = markOwnObjects(lostObjects, lostPairs, lostLogs);
         write();
-        RefcountRebuilder.correct(copy, RocksDevices.REGION_PAGES, memoryBytes, _ -> {});
+        RefcountRebuilder.correct(copy, RealStoreDevices.REGION_PAGES, memoryBytes, _ -> {});
         copy.flush(true);
         LOG.warn("rebuilt the store's database: {} omaps are damaged, and these are incomplete: {}", omaps, incomplete);
     }
@@ -181,7 +181,7 @@ public final class StoreRebuild {
     /** Marks the omaps of clients' objects that have lost pairs as damaged, and returns their number. */
     private long markOmaps(List<LostKeyRange> gaps) {
         long[] count = {0};
-        copy.forEach(ColumnFamily.OBJECTS, ObjectKeys.FIRST, ObjectKeys.END, (key, record) -> {
+        copy.forEach(ColumnFamily.OBJECTS, ObjectKeyCodec.FIRST, ObjectKeyCodec.END, (key, record) -> {
             Onode onode = Onode.unlessDamaged(record);
             if (onode != null
                     && !catalog.own().containsKey(OnodeKey.of(key))
@@ -204,10 +204,10 @@ public final class StoreRebuild {
         List<String> incomplete = new ArrayList<>();
         catalog.own().forEach((ref, number) -> {
             ColumnFamily family = OmapWriter.family(ref.object());
-            CollectionRange pgRange = family == ColumnFamily.PGLOG ? collectionOf(ref) : null;
+            CollectionHashRange pgRange = family == ColumnFamily.PGLOG ? collectionOf(ref) : null;
             if (lacksPairs(family, number, family == ColumnFamily.PGLOG ? lostLogs : lostPairs)
                     || pgRange != null && lacksObjects(pgRange, lostObjects)) {
-                batch.put(family, OmapPages.key(number, ObjectStore.INCOMPLETE), Bytes.EMPTY);
+                batch.put(family, PackedOmapDescriptor.key(number, ObjectStore.INCOMPLETE), Bytes.EMPTY);
                 incomplete.add(
                         pgRange != null
                                 ? pgRange.collection().toString()
@@ -218,7 +218,7 @@ public final class StoreRebuild {
         return incomplete;
     }
 
-    private @Nullable CollectionRange collectionOf(OnodeKey ref) {
+    private @Nullable CollectionHashRange collectionOf(OnodeKey ref) {
         return catalog.ranges().ids().stream()
                 .map(catalog.ranges()::range)
                 .filter(range -> RemovedCollectionRanges.has(range, ref))
@@ -226,10 +226,10 @@ public final class StoreRebuild {
                 .orElse(null);
     }
 
-    private static boolean lacksObjects(CollectionRange range, List<LostKeyRange> gaps) {
-        for (CollectionRange.Span span : range.spans()) {
-            byte[] first = ObjectKeys.key(range.shard(), span.first());
-            byte[] end = ObjectKeys.key(range.shard(), span.end());
+    private static boolean lacksObjects(CollectionHashRange range, List<LostKeyRange> gaps) {
+        for (CollectionHashRange.ObjectIdSpan span : range.spans()) {
+            byte[] first = ObjectKeyCodec.key(range.shard(), span.first());
+            byte[] end = ObjectKeyCodec.key(range.shard(), span.end());
             if (gaps.stream().anyMatch(gap -> gap.overlaps(first, end))) {
                 return true;
             }
@@ -246,8 +246,8 @@ public final class StoreRebuild {
     }
 
     private boolean lacksPairs(ColumnFamily family, long number, List<LostKeyRange> gaps) {
-        byte[] first = OmapPages.start(number);
-        byte[] end = OmapPages.start(number + 1);
+        byte[] first = PackedOmapDescriptor.start(number);
+        byte[] end = PackedOmapDescriptor.start(number + 1);
         if (gaps.stream().noneMatch(gap -> gap.overlaps(first, end))) {
             return false;
         }

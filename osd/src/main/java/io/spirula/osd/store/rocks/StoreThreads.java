@@ -4,7 +4,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.IoWorkers;
 import io.spirula.osd.store.disk.LinuxFile;
-import io.spirula.osd.store.disk.PageCacheNotifier;
+import io.spirula.osd.store.disk.PageCacheReadNotifier;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -77,7 +77,7 @@ final class StoreThreads implements IoWorkers {
     }
 
     @Override
-    public CommitLoop loop(LongSupplier step) {
+    public CommitThreadHandle loop(LongSupplier step) {
         committer.execute(() -> {
             looping = Thread.currentThread();
             while (!isClosed) {
@@ -128,8 +128,8 @@ final class StoreThreads implements IoWorkers {
     }
 
     @Override
-    public @Nullable PageCacheNotifier openWaits(Reactor reactor) {
-        return PageCacheNotifier.open(reactor);
+    public @Nullable PageCacheReadNotifier openWaits(Reactor reactor) {
+        return PageCacheReadNotifier.open(reactor);
     }
 
     /**

@@ -48,7 +48,7 @@ public final class SimulatedDatabase implements KeyValueDatabase {
         }
     }
 
-    private record Change(KeyValueBatch.Kind kind, ColumnFamily family, Bytes key, Bytes value) {}
+    private record Change(KeyValueBatch.BatchRecordType kind, ColumnFamily family, Bytes key, Bytes value) {}
 
     private final RandomGenerator random;
     private final BooleanSupplier isCold;

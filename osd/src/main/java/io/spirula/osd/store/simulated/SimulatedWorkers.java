@@ -2,7 +2,7 @@ package io.spirula.osd.store.simulated;
 
 import io.spirula.common.env.Reactor;
 import io.spirula.osd.store.disk.IoWorkers;
-import io.spirula.osd.store.disk.PageCacheNotifier;
+import io.spirula.osd.store.disk.PageCacheReadNotifier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class SimulatedWorkers implements IoWorkers {
     }
 
     @Override
-    public CommitLoop loop(LongSupplier each) {
+    public CommitThreadHandle loop(LongSupplier each) {
         step = each;
         return this::wake;
     }
@@ -142,7 +142,7 @@ public final class SimulatedWorkers implements IoWorkers {
     }
 
     @Override
-    public @Nullable PageCacheNotifier openWaits(Reactor unused) {
+    public @Nullable PageCacheReadNotifier openWaits(Reactor unused) {
         return null;
     }
 

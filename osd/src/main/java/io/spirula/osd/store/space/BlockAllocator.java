@@ -1,13 +1,13 @@
 package io.spirula.osd.store.space;
 
 import io.spirula.osd.store.CacheMissException;
-import io.spirula.osd.store.NonBlockingAttempt;
+import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockRange;
 import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.DecodedValueCache;
 import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
-import io.spirula.osd.store.kv.RecordCache;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The block allocator of the data device. It keeps a reference count for each used block, because clones share blocks.
- * Only the reactor may call the methods. Within an {@link NonBlockingAttempt}, they throw {@link CacheMissException}
- * instead of blocking.
+ * Only the reactor may call the methods. Within an {@link NonBlockingStoreAttempt}, they throw
+ * {@link CacheMissException} instead of blocking.
  *
  * <p>The counts are in the database, in {@linkplain RefcountPage pages}, and change in the same batch as the objects
  * that refer to the blocks. So no crash can leak a block, and no start has to count. A {@linkplain FreeSpaceIndex
@@ -46,7 +46,7 @@ public final class BlockAllocator {
     private final int regionPages;
     private final long blocks;
     private final FreeSpaceIndex regions;
-    private final RecordCache<Long, RefcountPage> pages;
+    private final DecodedValueCache<Long, RefcountPage> pages;
     private final Map<Long, BitSet> withheld = new HashMap<>();
     private long withheldBlocks;
 
@@ -72,7 +72,7 @@ public final class BlockAllocator {
         this.blocks = blocks;
         this.regionPages = regionPages;
         this.regions = regions;
-        pages = new RecordCache<>(cacheBytes, RefcountPage::weight);
+        pages = new DecodedValueCache<>(cacheBytes, RefcountPage::weight);
     }
 
     /**
@@ -84,7 +84,7 @@ public final class BlockAllocator {
      */
     public static BlockAllocator open(NonBlockingDatabaseReader reads, long blocks, int regionPages, long cacheBytes) {
         FreeSpaceIndex regions = new FreeSpaceIndex(Math.toIntExact(Math.ceilDiv(blocks, (long) regionPages * PAGE)));
-        requireSound(() -> AllocatorRecords.eachRegion(reads.database(), (region, summary) -> {
+        requireSound(() -> AllocatorRecordCodec.eachRegion(reads.database(), (region, summary) -> {
             if (summary == null) {
                 throw StoreException.damaged("the checksum of region " + region + " is wrong");
             }
@@ -161,7 +161,7 @@ public final class BlockAllocator {
         }
         try {
             RefcountPage stored =
-                    AllocatorRecords.page(page, reads.find(ColumnFamily.SPACE, AllocatorRecords.pageKey(page)));
+                    AllocatorRecordCodec.page(page, reads.find(ColumnFamily.SPACE, AllocatorRecordCodec.pageKey(page)));
             pages.loaded(page, stored);
             return stored;
         } catch (StoreException e) {
@@ -181,14 +181,14 @@ public final class BlockAllocator {
         if (Arrays.asList(rest).contains(null)) {
             byte[][] stored = new byte[rest.length][];
             requireSound(() -> {
-                byte[] end = AllocatorRecords.pageKey(first + rest.length);
-                reads.each(ColumnFamily.SPACE, AllocatorRecords.pageKey(first), end, (key, value) -> {
-                    stored[(int) (AllocatorRecords.number(key) - first)] = value;
+                byte[] end = AllocatorRecordCodec.pageKey(first + rest.length);
+                reads.each(ColumnFamily.SPACE, AllocatorRecordCodec.pageKey(first), end, (key, value) -> {
+                    stored[(int) (AllocatorRecordCodec.number(key) - first)] = value;
                     return true;
                 });
                 for (int i = 0; i < rest.length; i++) {
                     if (rest[i] == null) {
-                        rest[i] = AllocatorRecords.page(first + i, stored[i]);
+                        rest[i] = AllocatorRecordCodec.page(first + i, stored[i]);
                         pages.loaded(first + i, rest[i]);
                     }
                 }
@@ -239,9 +239,9 @@ public final class BlockAllocator {
 
     /** Recomputes a region's summary, after a search has found that it overstates the longest free run. */
     private void correct(int region) {
-        AllocatorRecords.RegionSummary old = regions.get(region);
-        AllocatorRecords.RegionSummary exact =
-                AllocatorRecords.summarize(List.of(restOfRegion(firstPage(region))), old.hasHomes());
+        AllocatorRecordCodec.RegionSummary old = regions.get(region);
+        AllocatorRecordCodec.RegionSummary exact =
+                AllocatorRecordCodec.summarize(List.of(restOfRegion(firstPage(region))), old.hasHomes());
         if (exact.used() != old.used()) {
             throw new DamagedRefcountsException(StoreException.damaged(
                     "the pages of region " + region + " have " + exact.used() + " used blocks, not " + old.used()));
@@ -335,7 +335,7 @@ public final class BlockAllocator {
         int later = regions.next(homePage < 0 ? 0 : regionOf(homePage) + 1, 2 * HOME_BLOCKS, true);
         int spare = later >= 0 ? -1 : regions.spare();
         if (spare >= 0) {
-            regions.set(spare, new AllocatorRecords.RegionSummary(0, PAGE, true));
+            regions.set(spare, new AllocatorRecordCodec.RegionSummary(0, PAGE, true));
         }
         return Math.max(later, spare);
     }
@@ -406,20 +406,20 @@ public final class BlockAllocator {
     void store(SortedMap<Long, RefcountPage> changed, Map<Long, Integer> growth, KeyValueBatch batch, long number) {
         for (Map.Entry<Long, RefcountPage> one : changed.entrySet()) {
             long page = one.getKey();
-            AllocatorRecords.put(page, one.getValue(), batch);
+            AllocatorRecordCodec.put(page, one.getValue(), batch);
             pages.changed(page, one.getValue(), number);
-            AllocatorRecords.RegionSummary old = regions.get(regionOf(page));
+            AllocatorRecordCodec.RegionSummary old = regions.get(regionOf(page));
             int used = old.used() + growth.getOrDefault(page, 0);
             int longest = Math.max(old.longestFree(), one.getValue().longestFree());
-            AllocatorRecords.RegionSummary now =
-                    new AllocatorRecords.RegionSummary(used, longest, old.hasHomes() && used > 0);
+            AllocatorRecordCodec.RegionSummary now =
+                    new AllocatorRecordCodec.RegionSummary(used, longest, old.hasHomes() && used > 0);
             if (!now.equals(old)) {
                 regions.set(regionOf(page), now);
                 corrected.add(regionOf(page));
                 lastPage = old.hasHomes() == now.hasHomes() ? lastPage : 0;
             }
         }
-        corrected.forEach(region -> AllocatorRecords.put(region, regions.get(region), batch));
+        corrected.forEach(region -> AllocatorRecordCodec.put(region, regions.get(region), batch));
         corrected.clear();
     }
 }

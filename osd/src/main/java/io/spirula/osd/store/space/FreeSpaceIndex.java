@@ -46,7 +46,7 @@ final class FreeSpaceIndex {
             longestFree = Arrays.copyOf(longestFree, count);
         }
         for (int region = before; region < count; region++) {
-            set(region, AllocatorRecords.RegionSummary.FREE);
+            set(region, AllocatorRecordCodec.RegionSummary.FREE);
         }
     }
 
@@ -62,11 +62,11 @@ final class FreeSpaceIndex {
         return region >= count() || used[region] == 0;
     }
 
-    AllocatorRecords.RegionSummary get(int region) {
-        return new AllocatorRecords.RegionSummary(used[region], longestFree[region], homes.get(region));
+    AllocatorRecordCodec.RegionSummary get(int region) {
+        return new AllocatorRecordCodec.RegionSummary(used[region], longestFree[region], homes.get(region));
     }
 
-    void set(int region, AllocatorRecords.RegionSummary summary) {
+    void set(int region, AllocatorRecordCodec.RegionSummary summary) {
         usedBlocks += summary.used() - used[region];
         used[region] = summary.used();
         empty.set(region, summary.used() == 0);

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
@@ -205,10 +205,10 @@ class AgingTest {
 
     @ParameterizedTest
     @EnumSource
-    void compressedDataStaysSmallUnderOverwrites(Compression.Algorithm algorithm) {
-        store.compress(_ -> new Compression(Compression.Mode.AGGRESSIVE, algorithm, 0.875));
+    void compressedDataStaysSmallUnderOverwrites(CompressionPolicy.Algorithm algorithm) {
+        store.compress(_ -> new CompressionPolicy(CompressionPolicy.Mode.AGGRESSIVE, algorithm, 0.875));
         write(0, 0, Bytes.of("text".repeat(OBJECT / 4)));
-        submit(new Transaction().add(PG, new ObjectChange.SetAllocHint(part(1), Compression.INCOMPRESSIBLE)));
+        submit(new Transaction().add(PG, new ObjectChange.SetAllocHint(part(1), CompressionPolicy.INCOMPRESSIBLE)));
         write(1, 0, Bytes.zeros(OBJECT));
         settle();
 

@@ -15,7 +15,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.Compression;
+import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
@@ -49,7 +49,8 @@ class HardCasesTest {
     private static final int UNIT = 64 << 10;
     private static final int DEVICE = 8 << 20;
     private static final StoreOptions OPTIONS = new StoreOptions(1 << 20, 0, 4 << 20, 100, Long.MAX_VALUE);
-    private static final Compression LZ4 = new Compression(Compression.Mode.FORCE, Compression.Algorithm.LZ4, 0.875);
+    private static final CompressionPolicy LZ4 =
+            new CompressionPolicy(CompressionPolicy.Mode.FORCE, CompressionPolicy.Algorithm.LZ4, 0.875);
     private static final Bytes TEXT = Bytes.of("text".repeat(UNIT));
     private static final ObjectId CLONE = FOO.withSnap(1);
 
@@ -67,7 +68,7 @@ class HardCasesTest {
     void check() {
         store.close();
         List<String> problems = new ArrayList<>();
-        StoreCheck.run(devices, problems::add);
+        StoreFsck.run(devices, problems::add);
         assertThat(problems).isEmpty();
     }
 
@@ -204,7 +205,7 @@ class HardCasesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void changesThatBeginAndEndWithinDifferentSharedExtentsKeepTheOtherBytes(boolean compresses) {
-        store.compress(_ -> compresses ? LZ4 : Compression.NONE);
+        store.compress(_ -> compresses ? LZ4 : CompressionPolicy.NONE);
         commit(new ObjectChange.Write(FOO, 0, TEXT), new ObjectChange.Clone(FOO, CLONE));
 
         commit(
@@ -306,7 +307,7 @@ class HardCasesTest {
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void aPassingReadErrorCostsNoData(boolean isReported, boolean compresses) {
-        store.compress(_ -> compresses ? LZ4 : Compression.NONE);
+        store.compress(_ -> compresses ? LZ4 : CompressionPolicy.NONE);
         commit(new ObjectChange.Write(FOO, 0, TEXT));
 
         devices.data().misread(3, isReported);

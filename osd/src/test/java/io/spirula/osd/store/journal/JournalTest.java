@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.disk.BlockFile;
-import io.spirula.osd.store.disk.DirectFile;
+import io.spirula.osd.store.disk.DirectIoBlockFile;
 import io.spirula.osd.store.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -175,8 +175,8 @@ class JournalTest {
 
     @Test
     void aFileThatEndsWithinARecordEndsTheJournal(@TempDir Path directory) throws IOException {
-        try (BlockFile one = DirectFile.open(Files.createFile(directory.resolve("one")), true);
-                BlockFile other = DirectFile.open(Files.createFile(directory.resolve("other")), true)) {
+        try (BlockFile one = DirectIoBlockFile.open(Files.createFile(directory.resolve("one")), true);
+                BlockFile other = DirectIoBlockFile.open(Files.createFile(directory.resolve("other")), true)) {
             Journal journal = new Journal(List.of(one, other), START);
             journal.append(List.of(pattern(1, 100)));
             journal.append(List.of(pattern(2, 2_000_000)));

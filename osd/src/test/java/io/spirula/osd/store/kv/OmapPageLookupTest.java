@@ -27,16 +27,18 @@ class OmapPageLookupTest {
     }
 
     /** Stores a page of two keys, each of which is its own value. */
-    private OmapPages add(long number, String first, String last) {
+    private PackedOmapDescriptor add(long number, String first, String last) {
         Encoder pairs = new Encoder().string(first).string(first).string(last).string(last);
-        stored.put(OmapPages.key(number, Bytes.of(last)), pairs.toBytes().toArray());
-        return new OmapPages(number, stored.size(), Bytes.of(last));
+        stored.put(
+                PackedOmapDescriptor.key(number, Bytes.of(last)),
+                pairs.toBytes().toArray());
+        return new PackedOmapDescriptor(number, stored.size(), Bytes.of(last));
     }
 
     @Test
     void aKnownGapNeedsNoSearchAndEndsAtTheNextPage() {
         add(1, "c", "e");
-        OmapPages pages = add(1, "m", "p");
+        PackedOmapDescriptor pages = add(1, "m", "p");
 
         assertThat(lookups.find(pages, Bytes.of("f"))).isNull();
         assertThat(lookups.find(pages, Bytes.of("l"))).isNull();
@@ -50,15 +52,17 @@ class OmapPageLookupTest {
 
     @Test
     void aLongVisitMergesManyPagesWithFewSearches() {
-        OmapPages pages = OmapPages.NONE;
+        PackedOmapDescriptor pages = PackedOmapDescriptor.NONE;
         List<String> expected = new ArrayList<>();
         for (int i = 100; i < 140; i++) {
             pages = add(1, i + "a", i + "c");
             for (String single : List.of(i + "b", i + "d")) {
-                stored.put(OmapPages.key(2, Bytes.of(single)), Bytes.of(single).toArray());
+                stored.put(
+                        PackedOmapDescriptor.key(2, Bytes.of(single)),
+                        Bytes.of(single).toArray());
             }
             stored.put(
-                    OmapPages.key(2, Bytes.of(i + "a")),
+                    PackedOmapDescriptor.key(2, Bytes.of(i + "a")),
                     Bytes.of("replaced by the page").toArray());
             expected.addAll(List.of(i + "a", i + "b", i + "c", i + "d"));
         }
@@ -73,7 +77,7 @@ class OmapPageLookupTest {
     @Test
     void aGapBehindTheLastPageDoesNotHideLaterPages() {
         add(1, "a", "b");
-        OmapPages dissolved = new OmapPages(1, 1, Bytes.of("k"));
+        PackedOmapDescriptor dissolved = new PackedOmapDescriptor(1, 1, Bytes.of("k"));
         assertThat(lookups.find(dissolved, Bytes.of("d"))).isNull();
 
         assertThat(lookups.find(add(1, "k\0", "x"), Bytes.of("k\0"))).isEqualTo(Bytes.of("k\0"));

@@ -43,7 +43,7 @@ final class ColdBenchmark {
 
     private ColdBenchmark(Path directory, boolean waits) {
         this.waits = waits;
-        store = RocksStore.open(directory, OPTIONS, reactor, e -> {
+        store = RocksExtentStoreFactory.open(directory, OPTIONS, reactor, e -> {
             throw e;
         });
     }
@@ -53,7 +53,7 @@ final class ColdBenchmark {
         int seconds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 10;
         boolean waits = arguments.length > 2;
         if (!Files.exists(directory)) {
-            RocksStore.create(directory);
+            RocksExtentStoreFactory.create(directory);
             ColdBenchmark first = new ColdBenchmark(directory, waits);
             first.fill();
             first.store.close();

@@ -38,7 +38,7 @@ class ColdRocksStoreTest extends ObjectStoreContract {
         if (copies == 0) {
             copies = 1;
             directory = temporary.resolve("store1");
-            RocksStore.create(directory);
+            RocksExtentStoreFactory.create(directory);
         }
         opened = StoreFiles.Opened.in(directory, NO_CACHE, reactor, e -> {
             throw e;
@@ -171,7 +171,7 @@ class ColdRocksStoreTest extends ObjectStoreContract {
         }
 
         @Override
-        public Usage usage() {
+        public DiskSpaceUsage usage() {
             return store.usage();
         }
 

@@ -43,7 +43,7 @@ final class LargeStore {
     public static void main(String[] args) {
         LargeStore large = new LargeStore(Path.of(args[0]));
         int objects = Integer.parseInt(args[1]) * 256;
-        if (!RocksStore.exists(large.directory)) {
+        if (!RocksExtentStoreFactory.exists(large.directory)) {
             large.generate(objects);
         }
         System.out.println(large.start());
@@ -70,7 +70,7 @@ final class LargeStore {
     }
 
     private ExtentStore open(StoreOptions options) {
-        RocksDevices real = RocksDevices.open(directory, options, RocksDatabase.OpenMode.WRITE);
+        RealStoreDevices real = RealStoreDevices.open(directory, options, RocksDatabase.OpenMode.WRITE);
         StoreDevices devices = (StoreDevices) Proxy.newProxyInstance(
                 StoreDevices.class.getClassLoader(),
                 new Class<?>[] {StoreDevices.class},
@@ -86,7 +86,7 @@ final class LargeStore {
     }
 
     void generate(int objects) {
-        RocksStore.create(directory);
+        RocksExtentStoreFactory.create(directory);
         Bytes data =
                 PooledBuffer.wrap(BlockFile.buffer(OBJECT), Bytes.zeros(OBJECT).sums(), () -> {});
         PooledBuffer.retain(data);

@@ -23,7 +23,7 @@ class MemoryDiskFaultsTest {
     private static final CollectionId COLLECTION = CollectionId.of(ShardPgId.replica(new PgId(1, 0)));
     private static final ObjectId OBJECT = ObjectId.head(1, Bytes.EMPTY, Bytes.EMPTY, Bytes.of("o"), 0);
 
-    private final MemoryStore.Disk disk = new MemoryStore.Disk(1 << 20);
+    private final MemoryStore.CommittedContents disk = new MemoryStore.CommittedContents(1 << 20);
     private MemoryStore store = open();
 
     private MemoryStore open() {
@@ -59,7 +59,7 @@ class MemoryDiskFaultsTest {
     @Test
     void aDamagedBlockIsAnErrorToReadersAcrossRestartsUntilNothingOfItIsLeft() {
         begin();
-        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamageTarget.BLOCK))
+        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamagedObjectPart.BLOCK))
                 .isTrue();
         assertThat(read()).isEqualTo("DAMAGED");
         store.close();
@@ -75,7 +75,7 @@ class MemoryDiskFaultsTest {
     @Test
     void aDamagedRecordIsAnErrorToReadersAndWritersUntilTheObjectIsReplaced() {
         begin();
-        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamageTarget.RECORD))
+        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamagedObjectPart.RECORD))
                 .isTrue();
         store.close();
         store = open();
@@ -108,7 +108,7 @@ class MemoryDiskFaultsTest {
                         .add(COLLECTION, new ObjectChange.OmapSet(OBJECT, pairs(key, key)))
                         .add(COLLECTION, new ObjectChange.OmapSet(OBJECT, pairs(later, later))),
                 () -> {});
-        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamageTarget.PAIR))
+        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamagedObjectPart.PAIR))
                 .isTrue();
         assertThatThrownBy(() -> store.omap(COLLECTION, OBJECT, null, 1)).isInstanceOf(StoreException.class);
         assertThatThrownBy(() -> store.omapValues(COLLECTION, OBJECT, List.of(key)))

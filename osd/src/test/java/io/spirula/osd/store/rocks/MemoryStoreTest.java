@@ -4,7 +4,7 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.memory.MemoryStore;
 
 class MemoryStoreTest extends ObjectStoreContract {
-    private final MemoryStore.Disk disk = new MemoryStore.Disk();
+    private final MemoryStore.CommittedContents disk = new MemoryStore.CommittedContents();
 
     @Override
     ObjectStore open() {

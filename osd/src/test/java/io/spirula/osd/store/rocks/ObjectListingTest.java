@@ -38,8 +38,8 @@ class ObjectListingTest {
     private int waitingScansOnReactor;
 
     ObjectListingTest(@TempDir Path directory) {
-        RocksStore.create(directory);
-        RocksDevices real = RocksDevices.open(directory, StoreOptions.DEFAULT, RocksDatabase.OpenMode.WRITE);
+        RocksExtentStoreFactory.create(directory);
+        RealStoreDevices real = RealStoreDevices.open(directory, StoreOptions.DEFAULT, RocksDatabase.OpenMode.WRITE);
         KeyValueDatabase db = counting(real.database());
         StoreDevices devices = proxy(
                 StoreDevices.class,

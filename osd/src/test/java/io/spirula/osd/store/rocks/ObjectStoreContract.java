@@ -779,9 +779,9 @@ public abstract class ObjectStoreContract {
 
     @Test
     void usageCountsDataAndOmaps() {
-        ObjectStore.Usage before = store.usage();
+        ObjectStore.DiskSpaceUsage before = store.usage();
         commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(1, 1_000_000))));
-        ObjectStore.Usage usage = store.usage();
+        ObjectStore.DiskSpaceUsage usage = store.usage();
         assertThat(usage.totalBytes()).isPositive();
         assertThat(usage.availableBytes()).isLessThanOrEqualTo(usage.totalBytes() - 1_000_000);
         assertThat(usage.dataBytes()).isBetween(before.dataBytes() + 950_000, before.dataBytes() + 9_000_000);

@@ -65,7 +65,7 @@ class RocksDamageTest {
     @BeforeEach
     void make() {
         directory = temporary.resolve("store");
-        RocksStore.create(directory);
+        RocksExtentStoreFactory.create(directory);
         store = open();
         commit(new Transaction()
                 .add(new Transaction.CreateCollection(PG))
@@ -98,7 +98,7 @@ class RocksDamageTest {
 
     private void restart(StoreOptions options) {
         store.close();
-        store = RocksStore.open(directory, options, reactor, failures::add);
+        store = RocksExtentStoreFactory.open(directory, options, reactor, failures::add);
     }
 
     private StoreException.@org.jspecify.annotations.Nullable Kind kindOf(Runnable task) {
@@ -428,7 +428,8 @@ class RocksDamageTest {
                     .isEqualTo(1);
             StoreException refused = catchThrowableOfType(
                     StoreException.class,
-                    () -> RocksStore.open(copy, OPTIONS, reactor, failures::add).close());
+                    () -> RocksExtentStoreFactory.open(copy, OPTIONS, reactor, failures::add)
+                            .close());
             assertThat(refused.kind()).isEqualTo(StoreException.Kind.DAMAGED);
             assertThat(refused.getMessage()).contains("the journal of the store in", "is damaged");
         }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.queue.MeteredStore;
+import io.spirula.osd.queue.InFlightCountingStore;
 import io.spirula.osd.queue.StoreInFlightBytes;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
@@ -58,7 +58,7 @@ class SlowDiskTest {
     /** Creates a large and a small object in each of two collections. */
     @BeforeEach
     void make() {
-        RocksStore.create(temporary);
+        RocksExtentStoreFactory.create(temporary);
         store = open();
         Transaction fill = new Transaction();
         for (CollectionId collection : List.of(PG, OTHER)) {
@@ -81,7 +81,7 @@ class SlowDiskTest {
     }
 
     private ExtentStore open() {
-        RocksDevices real = RocksDevices.open(temporary, OPTIONS, RocksDatabase.OpenMode.WRITE);
+        RealStoreDevices real = RealStoreDevices.open(temporary, OPTIONS, RocksDatabase.OpenMode.WRITE);
         BlockFile slow = new SlowFile(real.data());
         StoreDevices devices = (StoreDevices) Proxy.newProxyInstance(
                 StoreDevices.class.getClassLoader(),
@@ -145,7 +145,7 @@ class SlowDiskTest {
         answers.countDown();
         store.close();
         List<String> problems = new ArrayList<>();
-        RocksStore.check(temporary, problems::add);
+        RocksExtentStoreFactory.check(temporary, problems::add);
         assertThat(problems).isEmpty();
     }
 
@@ -308,7 +308,7 @@ class SlowDiskTest {
         awaitCommitted("small");
         restart();
         StoreInFlightBytes load = new StoreInFlightBytes();
-        ObjectStore metered = new MeteredStore(store, load, () -> 0);
+        ObjectStore metered = new InFlightCountingStore(store, load, () -> 0);
         List<Bytes> data = new ArrayList<>();
         for (int i = 1; i <= 500; i++) {
             int reads = i;

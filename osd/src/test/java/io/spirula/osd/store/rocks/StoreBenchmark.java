@@ -45,9 +45,9 @@ final class StoreBenchmark {
     public static void main(String[] arguments) {
         Path directory = Path.of(arguments[0], "store");
         int seconds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 10;
-        RocksStore.create(directory);
+        RocksExtentStoreFactory.create(directory);
         TestReactor reactor = new TestReactor();
-        ExtentStore store = RocksStore.open(directory, StoreOptions.DEFAULT, reactor, e -> {
+        ExtentStore store = RocksExtentStoreFactory.open(directory, StoreOptions.DEFAULT, reactor, e -> {
             throw e;
         });
         new StoreBenchmark(store, reactor).run(seconds);

@@ -13,9 +13,9 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.ExtentStore;
-import io.spirula.osd.store.extent.ObjectKeys;
+import io.spirula.osd.store.extent.ObjectKeyCodec;
 import io.spirula.osd.store.extent.Onode;
-import io.spirula.osd.store.extent.StoreCheck;
+import io.spirula.osd.store.extent.StoreFsck;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueBatch;
@@ -38,8 +38,8 @@ class StoreCheckTest {
 
     @BeforeEach
     void make() {
-        RocksStore.create(directory);
-        ExtentStore store = RocksStore.open(directory, OPTIONS, new TestReactor(), e -> {
+        RocksExtentStoreFactory.create(directory);
+        ExtentStore store = RocksExtentStoreFactory.open(directory, OPTIONS, new TestReactor(), e -> {
             throw e;
         });
         store.submit(
@@ -53,7 +53,7 @@ class StoreCheckTest {
         store.close();
     }
 
-    private List<String> problems(BiFunction<Path, Consumer<String>, StoreCheck.Result> check) {
+    private List<String> problems(BiFunction<Path, Consumer<String>, StoreFsck.Result> check) {
         List<String> problems = new ArrayList<>();
         assertThat(check.apply(directory, problems::add).problems()).isEqualTo(problems.size());
         assertThat(problems).allSatisfy(line -> assertThat(line).doesNotContain("\n"));
@@ -71,8 +71,8 @@ class StoreCheckTest {
 
     @Test
     void aSoundStoreHasNoProblemsThoughOnlyItsJournalHasTheObjects() {
-        assertThat(problems(RocksStore::check)).isEmpty();
-        assertThat(RocksStore.check(directory, _ -> {}).objects()).isEqualTo(2);
+        assertThat(problems(RocksExtentStoreFactory::check)).isEmpty();
+        assertThat(RocksExtentStoreFactory.check(directory, _ -> {}).objects()).isEqualTo(2);
     }
 
     @Test
@@ -83,8 +83,10 @@ class StoreCheckTest {
             batch.put(ColumnFamily.OMAP, key, Bytes.of("lost"));
         });
 
-        assertThat(problems(RocksStore::check)).hasSize(2).allMatch(line -> line.contains("belongs to no object"));
-        assertThat(problems(RocksStore::repair)).isEmpty();
+        assertThat(problems(RocksExtentStoreFactory::check))
+                .hasSize(2)
+                .allMatch(line -> line.contains("belongs to no object"));
+        assertThat(problems(RocksExtentStoreFactory::repair)).isEmpty();
     }
 
     @Test
@@ -93,7 +95,7 @@ class StoreCheckTest {
             for (int i = 0; i < 100; i++) {
                 Onode onode = new Onode(1000 + 2 * (i * 37 % 90));
                 onode.hasOmap = true;
-                byte[] key = ObjectKeys.key(ShardPgId.NO_SHARD, ObjectStoreContract.object("o" + i, i));
+                byte[] key = ObjectKeyCodec.key(ShardPgId.NO_SHARD, ObjectStoreContract.object("o" + i, i));
                 batch.putChecked(ColumnFamily.OBJECTS, key, onode.encode());
                 batch.put(
                         ColumnFamily.OMAP,
@@ -103,30 +105,35 @@ class StoreCheckTest {
         });
 
         List<String> found = problems((path, report) -> {
-            try (RocksDevices devices = RocksDevices.open(path, OPTIONS, RocksDatabase.OpenMode.READ)) {
-                return StoreCheck.run(devices, 1, report);
+            try (RealStoreDevices devices = RealStoreDevices.open(path, OPTIONS, RocksDatabase.OpenMode.READ)) {
+                return StoreFsck.run(devices, 1, report);
             }
         });
 
         assertThat(found).filteredOn(line -> line.contains("two objects")).hasSize(10);
         assertThat(found).filteredOn(line -> line.contains("belongs to no")).hasSize(50);
-        assertThat(found).isEqualTo(problems(RocksStore::check));
+        assertThat(found).isEqualTo(problems(RocksExtentStoreFactory::check));
     }
 
     @Test
     void missingExtentsAreFoundAndTheirBlocksBecomeFree() {
         damage(batch -> batch.deleteRange(ColumnFamily.EXTENTS, new byte[0], ALL));
 
-        assertThat(problems(RocksStore::check)).anyMatch(line -> line.contains("reference counts of region 0"));
-        assertThat(problems(RocksStore::repair)).hasSize(4).allMatch(line -> line.contains("is missing"));
+        assertThat(problems(RocksExtentStoreFactory::check))
+                .anyMatch(line -> line.contains("reference counts of region 0"));
+        assertThat(problems(RocksExtentStoreFactory::repair)).hasSize(4).allMatch(line -> line.contains("is missing"));
     }
 
     @Test
     void theBlocksOfADamagedRecordBecomeFree() {
-        damage(batch -> batch.put(ColumnFamily.OBJECTS, ObjectKeys.key(ShardPgId.NO_SHARD, FOO), Bytes.of("nonsense")));
+        damage(batch ->
+                batch.put(ColumnFamily.OBJECTS, ObjectKeyCodec.key(ShardPgId.NO_SHARD, FOO), Bytes.of("nonsense")));
 
-        assertThat(problems(RocksStore::check)).anyMatch(line -> line.contains("reference counts"));
-        assertThat(problems(RocksStore::repair)).singleElement().asString().contains("checksum", "foo");
+        assertThat(problems(RocksExtentStoreFactory::check)).anyMatch(line -> line.contains("reference counts"));
+        assertThat(problems(RocksExtentStoreFactory::repair))
+                .singleElement()
+                .asString()
+                .contains("checksum", "foo");
     }
 
     @Test
@@ -134,13 +141,13 @@ class StoreCheckTest {
         damage(batch -> batch.deleteRange(ColumnFamily.SPACE, new byte[] {'p'}, new byte[] {'q'}));
         List<StoreException> failures = new ArrayList<>();
         TestReactor reactor = new TestReactor();
-        ExtentStore store = RocksStore.open(directory, OPTIONS, reactor, failures::add);
+        ExtentStore store = RocksExtentStoreFactory.open(directory, OPTIONS, reactor, failures::add);
 
         store.submit(new Transaction().add(PG, new ObjectChange.Remove(FOO)), () -> {});
         reactor.runUntil(() -> !failures.isEmpty());
         store.close();
 
         assertThat(failures).singleElement().matches(StoreRebuild::isRemedyFor);
-        assertThat(problems(RocksStore::repair)).isEmpty();
+        assertThat(problems(RocksExtentStoreFactory::repair)).isEmpty();
     }
 }

@@ -26,14 +26,15 @@ final class StoreFiles {
 
     /** Replays the journal of a store that is not open, and opens its database. Changes need a flush. */
     static RocksDatabase database(Path directory, StoreOptions options) {
-        RocksStore.open(directory, options, new TestReactor(), _ -> {}).close();
+        RocksExtentStoreFactory.open(directory, options, new TestReactor(), _ -> {})
+                .close();
         return RocksDatabase.open(directory.resolve("db"), options, RocksDatabase.OpenMode.WRITE);
     }
 
     /** An open store whose files can be copied. */
-    record Opened(ExtentStore store, RocksDevices devices) {
+    record Opened(ExtentStore store, RealStoreDevices devices) {
         static Opened in(Path directory, StoreOptions options, TestReactor reactor, ObjectStore.FailureHandler failed) {
-            RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.OpenMode.WRITE);
+            RealStoreDevices devices = RealStoreDevices.open(directory, options, RocksDatabase.OpenMode.WRITE);
             return new Opened(
                     ExtentStore.open(devices, new StoreThreads(), devices.options(), reactor, failed), devices);
         }

@@ -60,7 +60,7 @@ class StoreLayoutsTest {
     }
 
     private ExtentStore open(Path directory) {
-        return RocksStore.open(directory, OPTIONS, reactor, e -> {
+        return RocksExtentStoreFactory.open(directory, OPTIONS, reactor, e -> {
             throw e;
         });
     }
@@ -73,7 +73,7 @@ class StoreLayoutsTest {
 
     private Path filled(@Nullable Path device, @Nullable Path database) {
         Path directory = temporary.resolve("store");
-        RocksStore.create(directory, device, database);
+        RocksExtentStoreFactory.create(directory, device, database);
         try (ExtentStore store = open(directory)) {
             commit(
                     store,
@@ -136,7 +136,7 @@ class StoreLayoutsTest {
     void aFullDeviceEndsTheStoreAndIsNotExtended() throws IOException {
         Path device = device("disk");
         List<StoreException> failures = new ArrayList<>();
-        try (ExtentStore store = RocksStore.open(filled(device, null), OPTIONS, reactor, failures::add)) {
+        try (ExtentStore store = RocksExtentStoreFactory.open(filled(device, null), OPTIONS, reactor, failures::add)) {
             store.submit(new Transaction().add(PG, new ObjectChange.Write(BAR, 0, Bytes.zeros(32 << 20))), () -> {});
             reactor.runUntil(() -> !failures.isEmpty());
         }
@@ -175,7 +175,7 @@ class StoreLayoutsTest {
             file.write(new byte[signature.length()]); // as wipefs does
         }
 
-        RocksStore.create(temporary.resolve("other"), device, null);
+        RocksExtentStoreFactory.create(temporary.resolve("other"), device, null);
 
         open(temporary.resolve("other")).close();
     }
@@ -189,11 +189,14 @@ class StoreLayoutsTest {
         Map<Path, Bytes> before = contents(temporary);
         Path other = temporary.resolve("other");
 
-        assertThatThrownBy(() -> RocksStore.create(other, used, null)).hasMessageContaining("holds another OSD");
-        assertThatThrownBy(() -> RocksStore.create(other, formatted, null)).hasMessageContaining("holds a file system");
-        assertThatThrownBy(() -> RocksStore.create(other, null, temporary.resolve("fast")))
+        assertThatThrownBy(() -> RocksExtentStoreFactory.create(other, used, null))
+                .hasMessageContaining("holds another OSD");
+        assertThatThrownBy(() -> RocksExtentStoreFactory.create(other, formatted, null))
+                .hasMessageContaining("holds a file system");
+        assertThatThrownBy(() -> RocksExtentStoreFactory.create(other, null, temporary.resolve("fast")))
                 .hasMessageContaining("has the database of");
-        assertThatThrownBy(() -> RocksStore.create(other, null, formatted)).hasMessageContaining("is not a directory");
+        assertThatThrownBy(() -> RocksExtentStoreFactory.create(other, null, formatted))
+                .hasMessageContaining("is not a directory");
         assertThat(contents(temporary).equals(before)).isTrue();
     }
 
@@ -204,7 +207,7 @@ class StoreLayoutsTest {
 
         Files.move(device, temporary.resolve("moved"));
         assertThatThrownBy(() -> open(directory)).hasMessage("the data device " + device + " is missing");
-        RocksStore.create(temporary.resolve("other"), device("disk"), null);
+        RocksExtentStoreFactory.create(temporary.resolve("other"), device("disk"), null);
         assertThatThrownBy(() -> open(directory)).hasMessageContaining("is not the data device of the store");
         Files.move(temporary.resolve("fast"), temporary.resolve("unmounted"));
         assertThatThrownBy(() -> open(directory)).hasMessageContainingAll("database device", "fast, is missing");
@@ -248,7 +251,7 @@ class StoreLayoutsTest {
         Map<Path, Bytes> before = contents(directory);
 
         assertThatThrownBy(() -> open(directory)).hasMessageContainingAll("has format 5", "rados export");
-        assertThatThrownBy(() -> RocksStore.create(directory)).hasMessageContaining("already");
+        assertThatThrownBy(() -> RocksExtentStoreFactory.create(directory)).hasMessageContaining("already");
         assertThat(contents(directory).equals(before)).isTrue();
         Files.writeString(directory.resolve("format"), "bluestore\n");
         assertThatThrownBy(() -> open(directory)).hasMessageContaining("something other");
@@ -265,7 +268,7 @@ class StoreLayoutsTest {
         Map<Path, Bytes> before = contents(directory);
         List<String> warnings = new ArrayList<>();
 
-        try (ExtentStore store = RocksStore.openReadOnly(directory, OPTIONS, reactor, warnings::add)) {
+        try (ExtentStore store = RocksExtentStoreFactory.openReadOnly(directory, OPTIONS, reactor, warnings::add)) {
             assertThat(store.list(PG, ObjectId.MIN, ObjectId.MAX, 10)).containsExactly(FOO);
             assertThat(ObjectStoreContract.read(store, reactor, PG, FOO, 4096, 4096))
                     .isEqualTo(pattern(2, 4096));

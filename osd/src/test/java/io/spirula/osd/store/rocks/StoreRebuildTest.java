@@ -69,7 +69,7 @@ class StoreRebuildTest {
     @BeforeEach
     void make() {
         sound = temporary.resolve("sound");
-        RocksStore.create(sound);
+        RocksExtentStoreFactory.create(sound);
         for (int version = 1; version <= 3; version++) {
             Transaction all =
                     version == 1 ? new Transaction().add(new Transaction.CreateCollection(PG)) : new Transaction();
@@ -94,7 +94,7 @@ class StoreRebuildTest {
     }
 
     private ExtentStore open(Path directory) {
-        return RocksStore.open(directory, OPTIONS, reactor, failures::add);
+        return RocksExtentStoreFactory.open(directory, OPTIONS, reactor, failures::add);
     }
 
     private Path copy(String name) {
@@ -260,7 +260,7 @@ class StoreRebuildTest {
             db.compact();
         }
         List<String> problems = new ArrayList<>();
-        RocksStore.check(directory, problems::add);
+        RocksExtentStoreFactory.check(directory, problems::add);
         assertThat(problems).noneMatch(line -> line.matches(".*(belongs to no object|are wrong).*"));
     }
 

@@ -35,13 +35,13 @@ final class AllocationBenchmark {
         for (int block = 40; block < RefcountPage.BLOCKS; block += 20) {
             page = page.plus(block, block + 1, -1);
         }
-        AllocatorRecords.RegionSummary summary =
-                AllocatorRecords.summarize(Collections.nCopies(REGION_PAGES, page), false);
+        AllocatorRecordCodec.RegionSummary summary =
+                AllocatorRecordCodec.summarize(Collections.nCopies(REGION_PAGES, page), false);
         KeyValueBatch batch = new KeyValueBatch(1 << 20);
         for (int region = 0; region < deviceBytes / BlockFile.BLOCK / RefcountPage.BLOCKS / REGION_PAGES; region++) {
-            AllocatorRecords.put(region, summary, batch);
+            AllocatorRecordCodec.put(region, summary, batch);
             for (int i = 0; region < 40 && i < REGION_PAGES; i++) {
-                AllocatorRecords.put((long) region * REGION_PAGES + i, page, batch);
+                AllocatorRecordCodec.put((long) region * REGION_PAGES + i, page, batch);
             }
         }
         SimulatedDatabase db = new SimulatedDatabase(new Random(1), () -> false, () -> false);

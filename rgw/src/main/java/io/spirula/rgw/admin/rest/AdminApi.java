@@ -10,7 +10,7 @@ import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.admin.UsageDocument;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.ZoneDocument;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entry the first part of the path (Ceph's rgw_admin_entry); empty to serve no administration
  */
-public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
+public record AdminApi(GatewayStorageLayer gateway, UserAdmin users, String entry) {
     /** Returns whether a request is one of this API. */
     public boolean serves(Request request) {
         return !entry.isEmpty()
@@ -90,7 +90,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
 
     private static CompletableFuture<Response> zone(AdminApiRequest call, boolean wantsStatus) {
         requireGet(call);
-        ZoneConfigStore store = new ZoneConfigStore(call.gateway().store().table(ObjectGateway.ROOT));
+        ZoneConfigStore store = new ZoneConfigStore(call.gateway().store().table(GatewayStorageLayer.ROOT));
         Formatter out = call.formatter();
         return store.membership().thenCompose(membership -> {
             if (wantsStatus) {

@@ -8,7 +8,7 @@ import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.UserCaps;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * @param parameters the query, with the names that radosgw-admin's options have
  */
 record AdminApiRequest(
-        ObjectGateway gateway, UserAdmin users, @Nullable User user, Request request, AdminParameters parameters) {
+        GatewayStorageLayer gateway,
+        UserAdmin users,
+        @Nullable User user,
+        Request request,
+        AdminParameters parameters) {
     /** Maps Admin Ops query parameters to radosgw-admin options where their names differ. */
     private static final Map<String, String> NAMES = Map.of(
             "user-caps",
@@ -45,7 +49,7 @@ record AdminApiRequest(
             "name",
             "account-name");
 
-    static AdminApiRequest of(ObjectGateway gateway, UserAdmin users, @Nullable User user, Request request) {
+    static AdminApiRequest of(GatewayStorageLayer gateway, UserAdmin users, @Nullable User user, Request request) {
         Map<String, String> values = new HashMap<>();
         for (QueryParameters.Parameter parameter : request.query().all()) {
             // The first one of a name may be a subresource, such as subuser in "?subuser&subuser=alice:s".

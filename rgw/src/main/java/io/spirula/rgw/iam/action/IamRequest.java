@@ -1,6 +1,6 @@
 package io.spirula.rgw.iam.action;
 
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.iam.Caller;
@@ -39,7 +39,7 @@ record IamRequest(RequestContext call, QueryParameters form) {
     private static final int MAX_TAG_VALUE = 256;
     static final int PAGE = 100;
 
-    ObjectGateway gateway() {
+    GatewayStorageLayer gateway() {
         return call.gateway();
     }
 

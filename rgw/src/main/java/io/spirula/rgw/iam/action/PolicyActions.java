@@ -18,11 +18,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The operations on the policies of users, groups and roles. They are the same for all three. */
-record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFuture<PolicyOwner>> finder) {
+record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFuture<EditablePolicies>> finder) {
     private static final int MAX_NAME = 128;
 
     /** The policies of one user, group or role, and a function that updates them. */
-    private record PolicyOwner(
+    private record EditablePolicies(
             IdentityPolicies policies, @Nullable String tenant, PolicyUpdater update) {}
 
     private interface PolicyUpdater {
@@ -45,17 +45,17 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
         actions.put("ListAttached" + kind + "Policies", this::listAttached);
     }
 
-    private CompletableFuture<PolicyOwner> find(IamRequest request) {
+    private CompletableFuture<EditablePolicies> find(IamRequest request) {
         return finder.apply(request, Action.named("iam:" + request.required("Action")));
     }
 
     /** Finds a user by its name in the sender's account, or by its ID if the sender belongs to none. */
-    private static CompletableFuture<PolicyOwner> user(IamRequest request, Action action) {
+    private static CompletableFuture<EditablePolicies> user(IamRequest request, Action action) {
         String name = request.required("UserName");
         CompletableFuture<User> found = request.caller().identity().account() == null
                 ? request.users().find(name).thenApply(user -> UserActions.authorized(request, user, action))
                 : UserActions.find(request, action);
-        return found.thenApply(user -> new PolicyOwner(
+        return found.thenApply(user -> new EditablePolicies(
                 IdentityPolicies.of(user),
                 user.account() == null ? user.tenant() : null,
                 edit -> request.users()
@@ -65,18 +65,18 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
                                         edit.apply(IdentityPolicies.of(before)).storedIn(before))));
     }
 
-    private static CompletableFuture<PolicyOwner> group(IamRequest request, Action action) {
+    private static CompletableFuture<EditablePolicies> group(IamRequest request, Action action) {
         return GroupActions.find(request, action)
-                .thenApply(group -> new PolicyOwner(
+                .thenApply(group -> new EditablePolicies(
                         group.policies(),
                         null,
                         edit -> request.groups()
                                 .update(group.id(), before -> before.withPolicies(edit.apply(before.policies())))));
     }
 
-    private static CompletableFuture<PolicyOwner> role(IamRequest request, Action action) {
+    private static CompletableFuture<EditablePolicies> role(IamRequest request, Action action) {
         return RoleActions.find(request, action)
-                .thenApply(role -> new PolicyOwner(
+                .thenApply(role -> new EditablePolicies(
                         role.policies(),
                         role.account() == null ? role.tenant() : null,
                         edit -> request.roles()

@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.bucket;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Response;
@@ -112,7 +112,7 @@ public final class CreateBucket implements S3Operation {
                 .add(Bytes.of(user.id()), () -> checkLimit(call, user).thenCompose(x -> create(call.gateway(), draft)));
     }
 
-    private static CompletableFuture<Response> create(ObjectGateway gateway, Bucket draft) {
+    private static CompletableFuture<Response> create(GatewayStorageLayer gateway, Bucket draft) {
         BucketRegistry buckets = gateway.buckets();
         return buckets.create(draft)
                 .thenCompose(created -> created != null
@@ -129,7 +129,7 @@ public final class CreateBucket implements S3Operation {
      * Returns status 200 if an existing bucket has the requested owner and settings. Fails with BucketAlreadyExists or
      * BucketAlreadyOwnedByYou otherwise.
      */
-    private static Response existing(ObjectGateway gateway, Bucket bucket, Bucket draft) {
+    private static Response existing(GatewayStorageLayer gateway, Bucket bucket, Bucket draft) {
         if (!bucket.owner().equals(draft.owner()) || !bucket.acl().equals(draft.acl())) {
             throw S3Error.BUCKET_ALREADY_EXISTS.ofBucket(bucket.name());
         }

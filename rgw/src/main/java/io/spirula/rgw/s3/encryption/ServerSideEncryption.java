@@ -4,9 +4,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
@@ -53,12 +53,12 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     /** Returns the default encryption for a new version in a bucket. */
-    public static CompletableFuture<ServerSideEncryption> ofBucket(ObjectGateway gateway, Bucket bucket) {
+    public static CompletableFuture<ServerSideEncryption> ofBucket(GatewayStorageLayer gateway, Bucket bucket) {
         return of(gateway, BucketEncryption.of(bucket));
     }
 
     private static CompletableFuture<ServerSideEncryption> of(
-            ObjectGateway gateway, @Nullable BucketEncryption wanted) {
+            GatewayStorageLayer gateway, @Nullable BucketEncryption wanted) {
         if (wanted == null) {
             return CompletableFuture.completedFuture(new ServerSideEncryption(null, Map.of()));
         }

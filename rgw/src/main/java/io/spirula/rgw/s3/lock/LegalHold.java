@@ -4,7 +4,7 @@ import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.ObjectSettingOperation;
+import io.spirula.rgw.operation.PutObjectSubresourceOperation;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 /** Reads and changes the legal hold of a version, which keeps it until the hold is switched off. */
 public final class LegalHold {
     /** The PutObjectLegalHold operation. */
-    public static final S3Operation PUT = new ObjectSettingOperation("LegalHold", LegalHold::toHeaders, LegalHold::put);
+    public static final S3Operation PUT =
+            new PutObjectSubresourceOperation("LegalHold", LegalHold::toHeaders, LegalHold::put);
 
     private static final String HEADER = "x-amz-object-lock-legal-hold";
 

@@ -4,7 +4,7 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.EventHoldDuration;
-import io.spirula.rgw.operation.ObjectSettingOperation;
+import io.spirula.rgw.operation.PutObjectSubresourceOperation;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 public final class ObjectRetention {
     /** The PutObjectRetention operation. An empty document removes the retention. */
     public static final S3Operation PUT =
-            new ObjectSettingOperation("Retention", ObjectRetention::toHeaders, ObjectRetention::put);
+            new PutObjectSubresourceOperation("Retention", ObjectRetention::toHeaders, ObjectRetention::put);
 
     private ObjectRetention() {}
 

@@ -3,9 +3,9 @@ package io.spirula.rgw.s3.logging;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectChangeLog;
-import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.policy.Action;
@@ -13,7 +13,7 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.BucketAccessSettings;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
-import io.spirula.rgw.policy.Requester;
+import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -60,7 +60,7 @@ public final class LogObjectWriter {
     private static final int PAUSE_FACTOR = 4;
     private static final Duration MAX_PAUSE = Duration.ofMillis(200);
 
-    private final ObjectGateway gateway;
+    private final GatewayStorageLayer gateway;
     private final Authorizer access;
     /**
      * The time at which this gateway last checked whether a bucket's pending log records are older than the roll time,
@@ -70,7 +70,7 @@ public final class LogObjectWriter {
 
     private int unawaited;
 
-    public LogObjectWriter(ObjectGateway gateway, Authorizer access) {
+    public LogObjectWriter(GatewayStorageLayer gateway, Authorizer access) {
         this.gateway = gateway;
         this.access = access;
     }
@@ -110,7 +110,7 @@ public final class LogObjectWriter {
         // Any user can have the service write, so a grant to it in an ACL means only the owner's own logs.
         BucketAccessSettings settings =
                 access.settings(source.owner().equals(target.owner()) ? target : target.withAcl(Bytes.EMPTY));
-        return new Requester(Identity.Service.LOGGING, List.of(), List.of())
+        return new IdentityWithPolicies(Identity.Service.LOGGING, List.of(), List.of())
                 .mayAccess(settings, null, Action.PUT_OBJECT, resource, context);
     }
 
@@ -266,7 +266,7 @@ public final class LogObjectWriter {
         String name = TIME.format(now) + unique.toUpperCase(Locale.ROOT);
         return log.partitioned() == null
                 ? log.prefix() + name
-                : log.prefix() + source.owner() + "/" + ObjectGateway.REGION + "/" + source.name() + "/"
+                : log.prefix() + source.owner() + "/" + GatewayStorageLayer.REGION + "/" + source.name() + "/"
                         + DAY.format(now) + name;
     }
 

@@ -87,7 +87,7 @@ public final class CompleteMultipartUpload implements S3Operation {
                 upload,
                 stored -> {
                     List<UploadedPart> parts = choose(stored, named);
-                    return new MultipartUploads.CompletedObject(parts, etag(parts), attributes(call, upload, parts));
+                    return new MultipartUploads.ObjectToAssemble(parts, etag(parts), attributes(call, upload, parts));
                 },
                 WriteConditions.of(call));
     }
@@ -100,7 +100,7 @@ public final class CompleteMultipartUpload implements S3Operation {
             RequestContext call, MultipartUpload upload, List<UploadedPart> parts) {
         checkKey(call, upload, parts);
         checkSize(call.headers(), parts);
-        ObjectChecksum joined = UploadChecksum.of(upload).verified(call.headers(), parts);
+        ObjectChecksum joined = MultipartChecksumKind.of(upload).verified(call.headers(), parts);
         Map<String, String> attributes = new TreeMap<>();
         if (!upload.attributes().containsKey(ObjectAttributeNames.RETENTION_MODE)) {
             attributes.putAll(ObjectLock.defaults(call));

@@ -21,7 +21,7 @@ public final class CreateMultipartUpload implements S3Operation {
 
     private static CompletableFuture<Response> start(RequestContext call, NewObjectSettings object) {
         Map<String, String> attributes = object.attributes(call);
-        UploadChecksum checksum = UploadChecksum.of(call.headers());
+        MultipartChecksumKind checksum = MultipartChecksumKind.of(call.headers());
         NewObjectMetadata draft = object.draft(call, -1, md5 -> checksum.addTo(attributes));
         return call.objects().uploads().start(call.key(), draft, call.userId()).thenApply(upload -> {
             XmlWriter xml = XmlWriter.s3("InitiateMultipartUploadResult")

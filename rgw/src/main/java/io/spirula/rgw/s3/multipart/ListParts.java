@@ -65,7 +65,7 @@ public final class ListParts implements S3Operation {
         xml.text("UploadId", upload.id());
         owners.write(xml, "Initiator", upload.initiator());
         owners.write(xml, "Owner", upload.owner());
-        UploadChecksum.of(upload).write(xml);
+        MultipartChecksumKind.of(upload).write(xml);
         xml.text("StorageClass", upload.storageClass());
     }
 }

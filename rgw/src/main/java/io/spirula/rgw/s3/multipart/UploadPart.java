@@ -21,7 +21,7 @@ public final class UploadPart implements S3Operation {
         int number = number(call);
         MultipartUploads uploads = call.objects().uploads();
         return uploads.find(call.key(), call.query().get("uploadId", "")).thenCompose(upload -> {
-            ChecksumAlgorithm wanted = UploadChecksum.of(upload).algorithm();
+            ChecksumAlgorithm wanted = MultipartChecksumKind.of(upload).algorithm();
             ChecksummedBody body = ChecksumHeaders.body(call.sender(), wanted);
             return ServerSideEncryption.ofParts(call, upload)
                     .thenCompose(key -> uploads.putPart(

@@ -42,7 +42,7 @@ public final class UploadPartCopy implements S3Operation {
         if (bounds != null && (length <= 0 || from + length > size)) {
             throw S3Error.INVALID_RANGE.exception("The copy range lies outside of the source object.");
         }
-        ChecksumAlgorithm wanted = UploadChecksum.of(upload).algorithm();
+        ChecksumAlgorithm wanted = MultipartChecksumKind.of(upload).algorithm();
         return source.read(call, from, length, wanted)
                 .thenCompose(body -> {
                     call.keepAlive().start(source.responseHeaders(upload.attributes()));

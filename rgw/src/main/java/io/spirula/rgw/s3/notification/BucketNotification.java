@@ -63,7 +63,7 @@ public final class BucketNotification {
                                     .thenApply(topic ->
                                             S3Error.INVALID_ARGUMENT.throwIfNull(topic, "The topic does not exist."))
                                     .thenAccept(topic -> {
-                                        TopicAccess.requirePublish(call, topic);
+                                        TopicAuthorizer.requirePublish(call, topic);
                                         owners.add(
                                                 UriEncoding.encode(topic.arn().toString()) + "="
                                                         + UriEncoding.encode(topic.owner()));

@@ -68,10 +68,10 @@ public final class TopicOperations {
         checkPassword(call, attributes);
         checkKafkaName(name, attributes);
         Arn arn = topics.arn(call.tenant(), name);
-        TopicAccess.requireOwn(call, arn, Action.CREATE_TOPIC);
+        TopicAuthorizer.requireOwn(call, arn, Action.CREATE_TOPIC);
         return topics.update(arn, present -> {
                     if (present != null) {
-                        TopicAccess.require(call, present, Action.CREATE_TOPIC);
+                        TopicAuthorizer.require(call, present, Action.CREATE_TOPIC);
                     }
                     String owner = present == null ? call.userId() : present.owner();
                     return new Topic(arn.region(), arn.account(), name, owner, attributes);
@@ -125,7 +125,7 @@ public final class TopicOperations {
     private static CompletableFuture<Response> delete(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.update(arn(form), present -> {
                     if (present != null) {
-                        TopicAccess.require(call, present, Action.DELETE_TOPIC);
+                        TopicAuthorizer.require(call, present, Action.DELETE_TOPIC);
                     }
                     return null;
                 })
@@ -134,7 +134,7 @@ public final class TopicOperations {
 
     /** Lists the sender's topics. */
     private static CompletableFuture<Response> list(RequestContext call, QueryParameters form, TopicRegistry topics) {
-        TopicAccess.requireOwn(call, topics.arn(call.tenant(), "*"), Action.LIST_TOPICS);
+        TopicAuthorizer.requireOwn(call, topics.arn(call.tenant(), "*"), Action.LIST_TOPICS);
         return topics.list(call.tenant(), form.get("NextToken", ""), PAGE)
                 .thenApply(page -> respond("ListTopics", call, xml -> {
                     xml.start("Topics");
@@ -153,7 +153,7 @@ public final class TopicOperations {
     private static CompletableFuture<Response> get(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.find(arn(form)).thenApply(found -> {
             Topic topic = S3Error.NOT_FOUND.throwIfNull(found);
-            TopicAccess.require(call, topic, Action.GET_TOPIC_ATTRIBUTES);
+            TopicAuthorizer.require(call, topic, Action.GET_TOPIC_ATTRIBUTES);
             checkPassword(call, topic.attributes());
             Formatter endpoint = JsonFormatter.compact().openObject("");
             endpoint.put("EndpointAddress", topic.attribute(Topic.ENDPOINT));
@@ -180,7 +180,7 @@ public final class TopicOperations {
     private static CompletableFuture<Response> set(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.update(arn(form), found -> {
                     Topic present = S3Error.NOT_FOUND.throwIfNull(found);
-                    TopicAccess.require(call, present, Action.SET_TOPIC_ATTRIBUTES);
+                    TopicAuthorizer.require(call, present, Action.SET_TOPIC_ATTRIBUTES);
                     Map<String, String> attributes = new TreeMap<>(present.attributes());
                     put(attributes, form.get("AttributeName", ""), form.get("AttributeValue", ""));
                     checkPassword(call, attributes);

@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.object;
 import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
-import io.spirula.rgw.lifecycle.LifecycleConfiguration.Expiry;
+import io.spirula.rgw.lifecycle.LifecycleConfiguration.ScheduledExpiration;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestContext;
@@ -15,7 +15,7 @@ public final class ExpirationHeaders {
     /** Adds the x-amz-expiration header if a lifecycle rule will expire the object. */
     public static Response write(Response response, RequestContext call, ObjectVersion version) {
         LifecycleConfiguration rules = call.versionId() == null ? LifecycleConfiguration.of(call.bucket()) : null;
-        Expiry expiry = rules == null ? null : rules.expiry(call.key(), version);
+        ScheduledExpiration expiry = rules == null ? null : rules.expiry(call.key(), version);
         return expiry == null
                 ? response
                 : response.with(
@@ -27,7 +27,7 @@ public final class ExpirationHeaders {
     /** Adds x-amz-abort-date and x-amz-abort-rule-id if a lifecycle rule will abort the multipart upload. */
     public static Response write(Response response, RequestContext call, MultipartUpload upload) {
         LifecycleConfiguration rules = LifecycleConfiguration.of(call.bucket());
-        Expiry expiry = rules == null ? null : rules.expiry(call.key(), upload);
+        ScheduledExpiration expiry = rules == null ? null : rules.expiry(call.key(), upload);
         return expiry == null
                 ? response
                 : response.with("x-amz-abort-date", HttpTime.format(expiry.date()))

@@ -4,7 +4,7 @@ import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.operation.ObjectSettingOperation;
+import io.spirula.rgw.operation.PutObjectSubresourceOperation;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectTagging {
     /** The PutObjectTagging operation. */
     public static final S3Operation PUT =
-            new ObjectSettingOperation("Tagging", ObjectTagging::toHeaders, ObjectTagging::put);
+            new PutObjectSubresourceOperation("Tagging", ObjectTagging::toHeaders, ObjectTagging::put);
 
     private static final String HEADER = "x-amz-tagging";
 

@@ -22,20 +22,20 @@ public final class Website {
     private static final String REDIRECT = "x-amz-website-redirect-location";
 
     /** Authorizes and runs a GetObject for one page of the website. */
-    public interface PageReader extends Function<RequestContext, CompletableFuture<Response>> {}
+    public interface WebsiteObjectGetter extends Function<RequestContext, CompletableFuture<Response>> {}
 
     private final RequestContext call;
     private final WebsiteConfiguration configuration;
-    private final PageReader reader;
+    private final WebsiteObjectGetter reader;
 
-    private Website(RequestContext call, WebsiteConfiguration configuration, PageReader reader) {
+    private Website(RequestContext call, WebsiteConfiguration configuration, WebsiteObjectGetter reader) {
         this.call = call;
         this.configuration = configuration;
         this.reader = reader;
     }
 
     /** Returns the response to a website request. S3 errors become HTML pages or the bucket's error document. */
-    public static CompletableFuture<Response> visit(RequestContext call, PageReader reader) {
+    public static CompletableFuture<Response> visit(RequestContext call, WebsiteObjectGetter reader) {
         String method = call.request().method();
         XmlElement document = call.found() == null ? null : DOCUMENT.of(call.found());
         if (call.found() == null || document == null || !method.equals("GET") && !method.equals("HEAD")) {

@@ -84,7 +84,7 @@ final class FileBlobStore implements BlobStore {
             try {
                 return BlobPieceFile.read(file(home, id, index), offset, length);
             } catch (NoSuchFileException e) {
-                throw new StoreException.Missing("blob " + id + " has no piece " + index);
+                throw new StoreException.TableOrBlobNotFound("blob " + id + " has no piece " + index);
             } catch (IOException e) {
                 throw failure("read", id, e);
             }

@@ -3,11 +3,11 @@ package io.spirula.rgw.store.file;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,11 +52,11 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
      * Checks that this table exists, given the value of its marker key in RocksDB.
      *
      * @param mark the value of the key {@link TableKeys#table}; null if that key is missing
-     * @throws StoreException.Missing if the table does not exist
+     * @throws StoreException.TableOrBlobNotFound if the table does not exist
      */
     private void requireTable(@Nullable Bytes mark) {
         if (mark == null) {
-            throw new StoreException.Missing("there is no table '" + name + "'");
+            throw new StoreException.TableOrBlobNotFound("there is no table '" + name + "'");
         }
     }
 
@@ -69,10 +69,10 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
 
     /** Reads inline if called on the reactor and RocksDB has the values in memory; otherwise on a reader thread. */
     @Override
-    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+    public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
         if (store.reactor.isCurrent()) {
             try {
-                Map<TableCell, Bytes> found = read(row, cells, store.db::findAllInMemory);
+                Map<CellAddress, Bytes> found = read(row, cells, store.db::findAllInMemory);
                 if (found != null) {
                     return CompletableFuture.completedFuture(found);
                 }
@@ -87,9 +87,9 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
      * Reads cells of one row with {@code reader}, which looks keys up in RocksDB, and returns those that have a value.
      * Returns null if {@code reader} does, which means that the values are not in memory.
      */
-    private @Nullable Map<TableCell, Bytes> read(
-            Bytes row, Collection<TableCell> cells, Function<Collection<Bytes>, @Nullable Map<Bytes, Bytes>> reader) {
-        Map<Bytes, TableCell> wanted = new HashMap<>();
+    private @Nullable Map<CellAddress, Bytes> read(
+            Bytes row, Collection<CellAddress> cells, Function<Collection<Bytes>, @Nullable Map<Bytes, Bytes>> reader) {
+        Map<Bytes, CellAddress> wanted = new HashMap<>();
         cells.forEach(cell -> wanted.put(keys.entry(row, cell), cell));
         Map<Bytes, Bytes> values = reader.apply(wanted.keySet());
         if (values == null) {
@@ -102,14 +102,14 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             }
             requireTable(mark.get(keys.table()));
         }
-        Map<TableCell, Bytes> found = new HashMap<>();
+        Map<CellAddress, Bytes> found = new HashMap<>();
         values.forEach((key, value) -> found.put(Objects.requireNonNull(wanted.get(key)), value));
         return found;
     }
 
     @Override
     public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
-        return scanKeys(keys.entry(fromRow, new TableCell(section, fromColumn)), keys.sectionEnd(section), max);
+        return scanKeys(keys.entry(fromRow, new CellAddress(section, fromColumn)), keys.sectionEnd(section), max);
     }
 
     @Override
@@ -117,8 +117,8 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         Bytes nextRow = Bytes.concat(List.of(lastRow, Bytes.zeros(1)));
         return scanKeys(
-                keys.entry(fromRow, new TableCell(section, fromColumn)),
-                keys.entry(nextRow, new TableCell(section)),
+                keys.entry(fromRow, new CellAddress(section, fromColumn)),
+                keys.entry(nextRow, new CellAddress(section)),
                 max);
     }
 
@@ -156,15 +156,15 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     @Override
-    public CompletableFuture<Boolean> commit(RowChange change) {
+    public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         return store.committer.commit(batch -> apply(change, batch));
     }
 
-    private boolean apply(RowChange change, CommitBatch batch) {
+    private boolean apply(RowCompareAndSet change, CommitBatch batch) {
         if (isSealed(batch) && change.putsValues()) {
             throw new StoreException.TableSealed("table '" + name + "' is sealed");
         }
-        for (Map.Entry<TableCell, Optional<Bytes>> e : change.expected().entrySet()) {
+        for (Map.Entry<CellAddress, Optional<Bytes>> e : change.expected().entrySet()) {
             Bytes value = batch.find(keys.entry(change.row(), e.getKey()));
             if (!Objects.equals(value, e.getValue().orElse(null))) {
                 return false;
@@ -190,9 +190,9 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
      * Returns whether a change only adds data to the table and removes nothing. On a full disk only such changes are
      * rejected, because deletions and garbage collection must continue.
      */
-    static boolean onlyAdds(RowChange change) {
+    static boolean onlyAdds(RowCompareAndSet change) {
         long growth = 0;
-        for (Map.Entry<TableCell, Optional<Bytes>> e : change.values().entrySet()) {
+        for (Map.Entry<CellAddress, Optional<Bytes>> e : change.values().entrySet()) {
             if (e.getValue().isEmpty()) {
                 return false;
             }
@@ -208,7 +208,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             if (isSealed(batch)) {
                 return true;
             }
-            if (batch.hasAny(keys.entry(Bytes.EMPTY, new TableCell(section)), keys.sectionEnd(section))) {
+            if (batch.hasAny(keys.entry(Bytes.EMPTY, new CellAddress(section)), keys.sectionEnd(section))) {
                 return false;
             }
             batch.put(keys.table(), SEALED);

@@ -94,7 +94,7 @@ final class MetadataDatabase implements AutoCloseable {
             mark.close();
             String detail = String.valueOf(e.getMessage());
             if (detail.contains("LOCK")) {
-                throw new StoreException.InUse(
+                throw new StoreException.LockedByOtherProcess(
                         "the directory '" + directory
                                 + "' is used by another gateway: stop it, or choose another directory",
                         e);

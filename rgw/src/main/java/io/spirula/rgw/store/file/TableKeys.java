@@ -1,8 +1,8 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -69,7 +69,7 @@ final class TableKeys {
         return Bytes.wrap(key);
     }
 
-    Bytes entry(Bytes row, TableCell cell) {
+    Bytes entry(Bytes row, CellAddress cell) {
         int zeros = 0;
         for (int i = 0; i < row.size(); i++) {
             zeros += row.get(i) == 0 ? 1 : 0;

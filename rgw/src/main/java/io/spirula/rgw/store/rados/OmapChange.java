@@ -1,8 +1,8 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link RowChange} translated to the omap keys and values of a shard object. */
+/** A {@link RowCompareAndSet} translated to the omap keys and values of a shard object. */
 final class OmapChange {
     final Bytes row;
     final Map<String, Long> counters;
@@ -37,10 +37,10 @@ final class OmapChange {
      */
     CompletableFuture<AttemptOutcome<Boolean>> result = new CompletableFuture<>();
 
-    /** The time at which this change was queued in its {@link ShardWriter}. */
+    /** The time at which this change was queued in its {@link ShardWriteBatcher}. */
     long queuedNanos;
 
-    OmapChange(RowChange change) {
+    OmapChange(RowCompareAndSet change) {
         row = change.row();
         counters = change.counters();
         change.expected()
@@ -48,7 +48,7 @@ final class OmapChange {
                         OmapKeys.of(row, cell), value.map(OmapValues::encode).orElse(Bytes.EMPTY)));
         long difference = 0;
         long size = 0;
-        for (Map.Entry<TableCell, Optional<Bytes>> e : change.values().entrySet()) {
+        for (Map.Entry<CellAddress, Optional<Bytes>> e : change.values().entrySet()) {
             Bytes key = OmapKeys.of(row, e.getKey());
             Bytes old = expected.getOrDefault(key, Bytes.EMPTY);
             difference -= old.isEmpty() ? 0 : ShardCounters.weight(key, old);

@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.TableSection;
 
 /**
@@ -47,7 +47,7 @@ final class OmapKeys {
 
     private OmapKeys() {}
 
-    static Bytes of(Bytes row, TableCell cell) {
+    static Bytes of(Bytes row, CellAddress cell) {
         return of(cell.section().code(), row, cell.column());
     }
 

@@ -73,7 +73,7 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
      */
     private static CompletableFuture<Void> doneIfGone(Throwable error) {
         StoreException failure = RadosErrors.of(error);
-        return failure instanceof StoreException.Missing || failure instanceof MissingPool
+        return failure instanceof StoreException.TableOrBlobNotFound || failure instanceof MissingPool
                 ? CompletableFuture.allOf()
                 : CompletableFuture.failedFuture(failure);
     }

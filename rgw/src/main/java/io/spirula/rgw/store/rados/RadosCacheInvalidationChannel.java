@@ -43,7 +43,7 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
     private final AsyncIoCtx io;
     private final Reactor reactor;
     private final BackgroundTasks background;
-    private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    private final List<RewatchingSubscription> watchers = new CopyOnWriteArrayList<>();
 
     RadosCacheInvalidationChannel(AsyncIoCtx io, Reactor reactor, BackgroundTasks background) {
         this.background = background;
@@ -52,12 +52,12 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
     }
 
     /** A subscription to notices, which registers a new RADOS watch whenever the previous one is lost. */
-    private final class Watcher implements Subscription, WatchHandler {
+    private final class RewatchingSubscription implements Subscription, WatchHandler {
         private final Consumer<Bytes> receiver;
         private volatile @Nullable Watch watch;
         private volatile boolean closed;
 
-        Watcher(Consumer<Bytes> receiver) {
+        RewatchingSubscription(Consumer<Bytes> receiver) {
             this.receiver = receiver;
         }
 
@@ -133,7 +133,7 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
 
     @Override
     public Subscription subscribe(Consumer<Bytes> receiver) {
-        Watcher watcher = new Watcher(receiver);
+        RewatchingSubscription watcher = new RewatchingSubscription(receiver);
         watchers.add(watcher);
         watcher.register();
         return watcher;
@@ -150,6 +150,6 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
     }
 
     void close() {
-        watchers.forEach(Watcher::close);
+        watchers.forEach(RewatchingSubscription::close);
     }
 }

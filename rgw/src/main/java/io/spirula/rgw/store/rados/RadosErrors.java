@@ -17,7 +17,9 @@ final class RadosErrors {
     static <T> Function<Throwable, CompletableFuture<T>> ifMissing(Supplier<CompletableFuture<T>> next) {
         return error -> {
             StoreException failure = of(error);
-            return failure instanceof StoreException.Missing ? next.get() : CompletableFuture.failedFuture(failure);
+            return failure instanceof StoreException.TableOrBlobNotFound
+                    ? next.get()
+                    : CompletableFuture.failedFuture(failure);
         };
     }
 
@@ -52,7 +54,7 @@ final class RadosErrors {
         RadosException e = RadosException.of(cause);
         String message = String.valueOf(e.getMessage());
         return switch (e.errno()) {
-            case Errno.ENOENT -> new StoreException.Missing(message);
+            case Errno.ENOENT -> new StoreException.TableOrBlobNotFound(message);
             case Errno.ENOSPC, Errno.EDQUOT -> new StoreException.Full(message);
             default -> new StoreException(message, e);
         };

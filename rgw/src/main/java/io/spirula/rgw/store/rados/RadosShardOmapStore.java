@@ -69,7 +69,7 @@ record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
     private static ShardState stateIn(Map<Bytes, Bytes> values) {
         Bytes state = values.get(OmapKeys.STATE);
         if (state == null) {
-            throw new StoreException.Missing("the omap of a shard object has no state key");
+            throw new StoreException.TableOrBlobNotFound("the omap of a shard object has no state key");
         }
         return ShardState.decode(state);
     }

@@ -91,7 +91,7 @@ public final class RadosStore implements GatewayStore {
     @Override
     public CompletableFuture<Void> createTable(String name) {
         StoreNameValidator.check(name);
-        return context.call(() -> new RadosTableAdmin(objects(name), name).create());
+        return context.call(() -> new RadosTableLifecycle(objects(name), name).create());
     }
 
     @Override
@@ -99,7 +99,7 @@ public final class RadosStore implements GatewayStore {
         StoreNameValidator.check(name);
         return context.call(() -> {
             tables.remove(name);
-            return new RadosTableAdmin(objects(name), name).drop();
+            return new RadosTableLifecycle(objects(name), name).drop();
         });
     }
 

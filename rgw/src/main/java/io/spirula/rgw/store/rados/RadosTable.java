@@ -1,10 +1,10 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
@@ -34,8 +34,8 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
     }
 
     @Override
-    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
-        Map<TableCell, Bytes> keys = new HashMap<>();
+    public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
+        Map<CellAddress, Bytes> keys = new HashMap<>();
         cells.forEach(cell -> keys.put(cell, OmapKeys.of(row, cell)));
         return context.call(() -> {
             ShardMap shards = map.get();
@@ -51,8 +51,8 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
         });
     }
 
-    private static Map<TableCell, Bytes> cells(Map<TableCell, Bytes> keys, ShardOmapStore.ReadResult found) {
-        Map<TableCell, Bytes> values = new HashMap<>();
+    private static Map<CellAddress, Bytes> cells(Map<CellAddress, Bytes> keys, ShardOmapStore.ReadResult found) {
+        Map<CellAddress, Bytes> values = new HashMap<>();
         keys.forEach((cell, key) -> {
             Bytes stored = found.get(key);
             if (!stored.isEmpty()) {
@@ -85,7 +85,7 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
             ShardMap shards = map.get();
             TableScan scan = new TableScan(section, fromRow, fromColumn, max, shards.entryBytes.get(section));
             Bytes prefix = lastRow != null && fromRow.equals(lastRow)
-                    ? OmapKeys.of(fromRow, new TableCell(section))
+                    ? OmapKeys.of(fromRow, new CellAddress(section))
                     : scan.prefix();
             BooleanSupplier hasPassed = () -> lastRow != null && scan.row().compareTo(lastRow) > 0;
             Function<TableShard, CompletableFuture<AttemptOutcome<Boolean>>> read = shard -> shards.objects()
@@ -107,7 +107,7 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
     }
 
     @Override
-    public CompletableFuture<Boolean> commit(RowChange change) {
+    public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         return context.call(() -> {
             ShardMap shards = map.get();
             OmapChange commit = new OmapChange(change);

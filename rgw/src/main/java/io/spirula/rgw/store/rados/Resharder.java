@@ -63,11 +63,11 @@ final class Resharder {
      * Caches the state that an operation has read from a shard. If a split, merge or seal is in progress, starts to
      * monitor it, to take it over if it stalls.
      *
-     * @throws StoreException.Missing if the table is being removed
+     * @throws StoreException.TableOrBlobNotFound if the table is being removed
      */
     void recordState(ShardMap shards, TableShard shard, ShardState state) {
         if (state.phase() == Phase.DROPPED) {
-            throw new StoreException.Missing("table '" + shards.table + "' is being removed");
+            throw new StoreException.TableOrBlobNotFound("table '" + shards.table + "' is being removed");
         }
         shard.state = state;
         if (state.isTransient() && !shard.busy && !closed) {
@@ -270,7 +270,9 @@ final class Resharder {
      */
     private boolean isHarmless(Throwable error) {
         Throwable cause = FutureFailures.cause(error);
-        return closed || cause instanceof ShardEntryReader.ShardChanged || cause instanceof StoreException.Missing;
+        return closed
+                || cause instanceof ShardEntryReader.ShardStateChangedException
+                || cause instanceof StoreException.TableOrBlobNotFound;
     }
 
     boolean isClosed() {

@@ -22,7 +22,7 @@ record ShardCountersReader(ShardOmapStore objects, RandomGenerator random) {
         Map<Bytes, Bytes> found = new HashMap<>();
         return objects.listAll(object, OmapKeys.TALLIES, page -> {
                     if (page.state().phase() == ShardState.Phase.DROPPED) {
-                        throw new StoreException.Missing("the table is being removed");
+                        throw new StoreException.TableOrBlobNotFound("the table is being removed");
                     }
                     page.pairs().forEach(pair -> found.put(pair.getKey(), pair.getValue()));
                 })

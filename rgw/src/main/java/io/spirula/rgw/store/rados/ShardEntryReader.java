@@ -18,8 +18,8 @@ final class ShardEntryReader {
     private static final long PAGE_BYTES = 1 << 20;
 
     /** Aborts the reading of a shard for a split or merge, because another gateway has changed the shard's state. */
-    static final class ShardChanged extends StoreException {
-        ShardChanged(Bytes object) {
+    static final class ShardStateChangedException extends StoreException {
+        ShardStateChangedException(Bytes object) {
             super("another gateway has changed the state of shard " + object);
         }
     }
@@ -63,7 +63,7 @@ final class ShardEntryReader {
     CompletableFuture<Map<Bytes, Bytes>> next() {
         return objects.list(object, after, log, max).thenCompose(page -> {
             if (!page.state().equals(state)) {
-                throw new ShardChanged(object);
+                throw new ShardStateChangedException(object);
             }
             Map<Bytes, Bytes> wanted = new TreeMap<>();
             long bytes = 0;

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * Accesses the omaps of the shard objects in one pool. Every call is atomic. Reads return a shard's state together with
- * its entries. Reads and writes fail with {@link StoreException.Missing} if the object does not exist.
+ * its entries. Reads and writes fail with {@link StoreException.TableOrBlobNotFound} if the object does not exist.
  */
 interface ShardOmapStore {
     /** The most entries that an OSD returns by default: osd_max_omap_entries_per_request. */

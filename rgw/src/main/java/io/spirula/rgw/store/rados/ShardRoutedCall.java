@@ -80,7 +80,7 @@ final class ShardRoutedCall<T> {
         if (shard.row.isEmpty()) {
             shards.reset();
             return CompletableFuture.failedFuture(
-                    new StoreException.Missing("table '" + shards.table + "' does not exist"));
+                    new StoreException.TableOrBlobNotFound("table '" + shards.table + "' does not exist"));
         }
         return resharder.handleMissingShard(shards, shard).thenApply(v -> AttemptOutcome.again());
     }

@@ -105,7 +105,8 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardOmapStore object
      */
     private CompletableFuture<Boolean> abandon(ShardRef target, StoreException error) {
         CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(error);
-        return error instanceof StoreException.Missing || error instanceof ShardEntryReader.ShardChanged
+        return error instanceof StoreException.TableOrBlobNotFound
+                        || error instanceof ShardEntryReader.ShardStateChangedException
                 ? objects.remove(target.object(), ShardState.EMPTY_TARGET).thenCompose(removed -> failed)
                 : failed;
     }

@@ -63,7 +63,7 @@ final class TableCountersReader {
 
     private CompletableFuture<LoopStep<TableShard, AttemptOutcome<ShardCounters>>> endAtMissing(TableShard shard) {
         return shard.row.isEmpty()
-                ? CompletableFuture.failedFuture(new StoreException.Missing("the first shard is missing"))
+                ? CompletableFuture.failedFuture(new StoreException.TableOrBlobNotFound("the first shard is missing"))
                 : context.resharder()
                         .handleMissingShard(shards, shard)
                         .thenApply(v -> LoopStep.last(AttemptOutcome.again()));

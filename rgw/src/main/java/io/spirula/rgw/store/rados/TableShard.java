@@ -14,7 +14,7 @@ final class TableShard {
     @Nullable
     ShardState state;
 
-    private @Nullable ShardWriter writer;
+    private @Nullable ShardWriteBatcher writer;
 
     /** The estimated bytes that this gateway may still add before it checks whether the shard must be split. */
     long bytesUntilSplitCheck;
@@ -41,9 +41,9 @@ final class TableShard {
         return new ShardState.ShardRef(row, object);
     }
 
-    ShardWriter writer(RadosStoreContext context, ShardMap shards) {
+    ShardWriteBatcher writer(RadosStoreContext context, ShardMap shards) {
         if (writer == null) {
-            writer = new ShardWriter(context, shards, this);
+            writer = new ShardWriteBatcher(context, shards, this);
         }
         return writer;
     }

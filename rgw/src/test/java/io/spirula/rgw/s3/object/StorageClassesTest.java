@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.StorageClassPlacement;
@@ -30,7 +30,11 @@ class StorageClassesTest {
     private S3Fixture withPool(String storageClass, @Nullable String before, @Nullable String after) {
         assertThat(first.gateway
                         .settings()
-                        .replace(ObjectGateway.GLOBAL, StorageClassPlacement.SETTING + storageClass, before, after))
+                        .replace(
+                                GatewayStorageLayer.GLOBAL,
+                                StorageClassPlacement.SETTING + storageClass,
+                                before,
+                                after))
                 .isCompletedWithValue(true);
         return new S3Fixture(first);
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a process while it writes, and checks that the store has everything that was acknowledged. */
 class FileStoreKillTest {
-    private static final TableCell OBJECT = new TableCell(TableSection.CURRENT);
+    private static final CellAddress OBJECT = new CellAddress(TableSection.CURRENT);
     private static final int WRITERS = 8;
 
     /** The process that is killed. Each writer prints the number of its object when the object is durable. */
@@ -43,7 +43,7 @@ class FileStoreKillTest {
             store.blobs("STANDARD")
                     .write(id.utf8(), 0, data(number))
                     .thenCompose(_ -> store.table("table")
-                            .commit(new RowChange(id).put(OBJECT, id).add("objects", 1)))
+                            .commit(new RowCompareAndSet(id).put(OBJECT, id).add("objects", 1)))
                     .thenAccept(_ -> {
                         System.out.println(number);
                         write(store, number + WRITERS);

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.GatewayStoreContract;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,12 +67,13 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void futuresCompleteOnTheReactor() throws Exception {
-        TableCell cell = new TableCell(TableSection.CURRENT);
+        CellAddress cell = new CellAddress(TableSection.CURRENT);
         try (GatewayStore store = open(temp.resolve("other"))) {
             Table table = store.table("table");
             BlobStore blobs = store.blobs("STANDARD");
             assertThat(completesOnReactor(() -> store.createTable("table"))).isTrue();
-            assertThat(completesOnReactor(() -> table.commit(new RowChange(Bytes.of("a")).put(cell, Bytes.EMPTY))))
+            assertThat(completesOnReactor(
+                            () -> table.commit(new RowCompareAndSet(Bytes.of("a")).put(cell, Bytes.EMPTY))))
                     .isTrue();
             assertThat(completesOnReactor(() -> table.read(Bytes.of("a"), List.of(cell))))
                     .isTrue();
@@ -188,15 +189,18 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void aFullDiskRefusesOnlyChangesThatAdd() {
-        TableCell cell = new TableCell(TableSection.GARBAGE);
+        CellAddress cell = new CellAddress(TableSection.GARBAGE);
         Bytes row = Bytes.of("row");
-        assertThat(FileTable.onlyAdds(new RowChange(row).put(cell, Bytes.EMPTY)))
+        assertThat(FileTable.onlyAdds(new RowCompareAndSet(row).put(cell, Bytes.EMPTY)))
                 .isTrue();
-        assertThat(FileTable.onlyAdds(new RowChange(row).expect(cell, row).put(cell, Bytes.of("longer"))))
+        assertThat(FileTable.onlyAdds(
+                        new RowCompareAndSet(row).expect(cell, row).put(cell, Bytes.of("longer"))))
                 .isTrue();
-        assertThat(FileTable.onlyAdds(new RowChange(row).expect(cell, row).put(cell, Bytes.of("new"))))
+        assertThat(FileTable.onlyAdds(
+                        new RowCompareAndSet(row).expect(cell, row).put(cell, Bytes.of("new"))))
                 .isFalse();
-        assertThat(FileTable.onlyAdds(new RowChange(row).put(cell, row).remove(new TableCell(TableSection.BODY))))
+        assertThat(FileTable.onlyAdds(
+                        new RowCompareAndSet(row).put(cell, row).remove(new CellAddress(TableSection.BODY))))
                 .isFalse();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
@@ -78,7 +78,7 @@ class RadosTableTest extends TableSimulation {
         check(lasting);
         check(fresh);
 
-        RadosTableAdmin table = new RadosTableAdmin(fresh.access, TABLE);
+        RadosTableLifecycle table = new RadosTableLifecycle(fresh.access, TABLE);
         get(table.drop());
         // A new shard that was created after its split was cancelled may remain.
         assertThat(objects.keySet()).allMatch(object -> state(object).phase() == ShardState.Phase.FILLING);
@@ -103,7 +103,7 @@ class RadosTableTest extends TableSimulation {
         long[] step = {0};
         reactor.runUntil(Duration.ofMinutes(1), () -> split.isDone() || step[0]++ == steps);
 
-        get(new RadosTableAdmin(other.access, TABLE).drop());
+        get(new RadosTableLifecycle(other.access, TABLE).drop());
         reactor.runUntil(Duration.ofMinutes(1), split::isDone);
         assertThat(objects).isEmpty();
     }
@@ -131,7 +131,7 @@ class RadosTableTest extends TableSimulation {
             Bytes row = Bytes.of(i % 2 == 0 ? "a" + i : "z" + i);
             reactor.schedule(
                     Duration.ofNanos(random.nextInt(8_000_000)),
-                    () -> changes.add(writer.table.commit(new RowChange(row).put(CURRENT, row))));
+                    () -> changes.add(writer.table.commit(new RowCompareAndSet(row).put(CURRENT, row))));
         }
         reactor.schedule(
                 Duration.ofNanos(random.nextInt(8_000_000)),
@@ -165,18 +165,18 @@ class RadosTableTest extends TableSimulation {
         assertThat(get(gateway.table.read(Bytes.of("a"), List.of(CURRENT)))).isEmpty();
         get(gateway.access.write(first, ShardWrite.of(open).state(dropped(next))));
         // The gateway looks for the second shard in the first one's list.
-        assertThat(get(gateway.table.commit(new RowChange(Bytes.of("z")).put(CURRENT, Bytes.of("value")))))
+        assertThat(get(gateway.table.commit(new RowCompareAndSet(Bytes.of("z")).put(CURRENT, Bytes.of("value")))))
                 .isTrue();
 
-        assertThatThrownBy(
-                        () -> get(gateway.table.commit(new RowChange(Bytes.of("a")).put(CURRENT, Bytes.of("value")))))
-                .hasCauseInstanceOf(StoreException.Missing.class);
+        assertThatThrownBy(() ->
+                        get(gateway.table.commit(new RowCompareAndSet(Bytes.of("a")).put(CURRENT, Bytes.of("value")))))
+                .hasCauseInstanceOf(StoreException.TableOrBlobNotFound.class);
     }
 
     @Test
     void aSplitThatFailsIsCounted() {
         Gateway gateway = new Gateway(new Random(1));
-        get(new RadosTableAdmin(gateway.access, TABLE).create());
+        get(new RadosTableLifecycle(gateway.access, TABLE).create());
         gateway.access.refusesNewObjects = true;
         for (int i = 0; i < 300; i++) {
             get(gateway.create());
@@ -190,7 +190,7 @@ class RadosTableTest extends TableSimulation {
     @Test
     void aSplitThatSucceedsIsNoFailure() {
         Gateway gateway = new Gateway(new Random(1));
-        get(new RadosTableAdmin(gateway.access, TABLE).create());
+        get(new RadosTableLifecycle(gateway.access, TABLE).create());
         for (int i = 0; i < 300; i++) {
             get(gateway.create());
         }
@@ -207,7 +207,8 @@ class RadosTableTest extends TableSimulation {
                 ShardMap.firstObject(TABLE),
                 Map.of(OmapKeys.STATE, dropped(null).encode())));
 
-        assertThatThrownBy(() -> get(gateway.table.counters())).hasCauseInstanceOf(StoreException.Missing.class);
+        assertThatThrownBy(() -> get(gateway.table.counters()))
+                .hasCauseInstanceOf(StoreException.TableOrBlobNotFound.class);
     }
 
     /** Creates a table with a shard for each letter, and ten rows in each. */
@@ -252,9 +253,9 @@ class RadosTableTest extends TableSimulation {
         Gateway gateway = alphabet(SETTINGS);
         gateway.access.repeatsWrites = true;
         assertThat(get(gateway.table.commit(
-                        new RowChange(Bytes.of("new")).expect(BODY, null).put(BODY, Bytes.EMPTY))))
+                        new RowCompareAndSet(Bytes.of("new")).expect(BODY, null).put(BODY, Bytes.EMPTY))))
                 .isTrue();
-        assertThat(get(gateway.table.commit(new RowChange(Bytes.of("new")).add("objects", 1))))
+        assertThat(get(gateway.table.commit(new RowCompareAndSet(Bytes.of("new")).add("objects", 1))))
                 .isTrue();
         assertThat(get(gateway.table.counters())).containsEntry("objects", 1L);
     }
@@ -266,7 +267,7 @@ class RadosTableTest extends TableSimulation {
                 alphabet(new RadosStoreSettings(timeout, 1L << 40, SETTINGS.takeover(), SETTINGS.loadPeriod()));
         List<CompletableFuture<Boolean>> changes = new ArrayList<>();
         for (int i = 0; i < 2000; i++) {
-            changes.add(gateway.table.commit(new RowChange(Bytes.of("row")).add("objects", 1)));
+            changes.add(gateway.table.commit(new RowCompareAndSet(Bytes.of("row")).add("objects", 1)));
         }
         reactor.advance(timeout.plusMillis(100));
         assertThat(changes).allMatch(CompletableFuture::isDone);

@@ -3,7 +3,7 @@ package io.spirula.rgw.store.rados;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Duration;
@@ -30,13 +30,13 @@ class ShardLoadTrackerTest extends TableSimulation {
     }
 
     private CompletableFuture<Boolean> put(int number) {
-        return gateway.table.commit(new RowChange(row(number)).put(CURRENT, Bytes.of("value")));
+        return gateway.table.commit(new RowCompareAndSet(row(number)).put(CURRENT, Bytes.of("value")));
     }
 
     /** Creates a table with an entry of the given size. */
     private void create(int bytes) {
-        get(new RadosTableAdmin(gateway.access, TABLE).create());
-        get(gateway.table.commit(new RowChange(Bytes.of("large")).put(BODY, Bytes.zeros(bytes))));
+        get(new RadosTableLifecycle(gateway.access, TABLE).create());
+        get(gateway.table.commit(new RowCompareAndSet(Bytes.of("large")).put(BODY, Bytes.zeros(bytes))));
     }
 
     /** Makes 12,000 changes, which take several periods, and returns the first rows of all shards but the first one. */

@@ -117,7 +117,7 @@ class ShardMergeTest extends TableSimulation {
         long[] step = {0};
         reactor.runUntil(Duration.ofMinutes(1), () -> merge.isDone() || step[0]++ == steps);
 
-        get(new RadosTableAdmin(other.access, TABLE).drop());
+        get(new RadosTableLifecycle(other.access, TABLE).drop());
         reactor.runUntil(Duration.ofMinutes(1), merge::isDone);
         assertThat(objects).isEmpty();
     }

@@ -3,7 +3,7 @@ package io.spirula.rgw.store.rados;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.TableSection;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ class ShardWriteTest {
     private static ShardWrite withTally(int entries) {
         ShardWrite write = new ShardWrite().put(OmapKeys.TALLIES, Bytes.of("tally"));
         for (int i = 0; i < entries; i++) {
-            write.put(OmapKeys.of(Bytes.of("row" + i), new TableCell(TableSection.CURRENT)), Bytes.of("value"));
+            write.put(OmapKeys.of(Bytes.of("row" + i), new CellAddress(TableSection.CURRENT)), Bytes.of("value"));
         }
         return write;
     }

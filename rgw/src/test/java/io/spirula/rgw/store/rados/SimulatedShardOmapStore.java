@@ -80,7 +80,7 @@ final class SimulatedShardOmapStore implements ShardOmapStore {
                             var _ = operation.get(); // Its reply is lost.
 
                         } catch (StoreException e) {
-                            assertThat(e).isInstanceOf(StoreException.Missing.class);
+                            assertThat(e).isInstanceOf(StoreException.TableOrBlobNotFound.class);
                         }
                     });
             return reply;
@@ -112,7 +112,7 @@ final class SimulatedShardOmapStore implements ShardOmapStore {
     private NavigableMap<Bytes, Bytes> omap(Bytes object) {
         NavigableMap<Bytes, Bytes> omap = objects.get(object);
         if (omap == null) {
-            throw new StoreException.Missing("object " + object);
+            throw new StoreException.TableOrBlobNotFound("object " + object);
         }
         return omap;
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
-import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VirtualReactor;
 import io.spirula.rgw.stream.FutureFailures;
@@ -31,8 +31,8 @@ import java.util.stream.LongStream;
 abstract class TableSimulation {
     private static final int RUNS = 100;
     static final String TABLE = "bucket.1";
-    static final TableCell CURRENT = new TableCell(TableSection.CURRENT);
-    static final TableCell BODY = new TableCell(TableSection.BODY);
+    static final CellAddress CURRENT = new CellAddress(TableSection.CURRENT);
+    static final CellAddress BODY = new CellAddress(TableSection.BODY);
     static final RadosStoreSettings SETTINGS =
             new RadosStoreSettings(Duration.ofSeconds(60), 20 << 10, Duration.ofMillis(200), Duration.ofMillis(100));
 
@@ -107,7 +107,7 @@ abstract class TableSimulation {
 
         CompletableFuture<?> create() {
             Bytes row = Bytes.of(Integer.toHexString(random.nextInt()));
-            RowChange change = new RowChange(row)
+            RowCompareAndSet change = new RowCompareAndSet(row)
                     .expect(CURRENT, null)
                     .put(CURRENT, value(row))
                     .put(BODY, Bytes.zeros(random.nextInt(200)))
@@ -123,7 +123,7 @@ abstract class TableSimulation {
             return table.read(row, List.of(CURRENT))
                     .thenCompose(found -> {
                         assertThat(found).containsEntry(CURRENT, value(row));
-                        return table.commit(new RowChange(row)
+                        return table.commit(new RowCompareAndSet(row)
                                 .expect(CURRENT, value(row))
                                 .remove(CURRENT)
                                 .remove(BODY)
@@ -143,7 +143,7 @@ abstract class TableSimulation {
                 Bytes old = found.get(BODY);
                 long number = old == null ? 0 : Long.parseLong(old.utf8());
                 assertThat(number).isGreaterThanOrEqualTo(before);
-                return table.commit(new RowChange(row)
+                return table.commit(new RowCompareAndSet(row)
                                 .expect(BODY, old)
                                 .put(BODY, Bytes.of(Long.toString(number + 1)))
                                 .add("numbers", 1))

@@ -6,7 +6,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import io.spirula.testing.ClusterBlueprint;
-import io.spirula.tools.vstart.ClusterHealth;
+import io.spirula.tools.vstart.ClusterHealthChecker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -222,7 +222,7 @@ public final class ContainerCluster implements AutoCloseable {
      * @throws IllegalStateException with the remaining problems if the timeout expires
      */
     public void awaitHealthy(Duration timeout) {
-        String missing = ClusterHealth.await(this::connect, osds, timeout, this::requireRunning);
+        String missing = ClusterHealthChecker.await(this::connect, osds, timeout, this::requireRunning);
         if (missing != null) {
             throw new IllegalStateException(
                     "not healthy after " + timeout.toSeconds() + " s: " + missing + endsOfLogs());

@@ -1,6 +1,6 @@
 package io.spirula.tools.packaging;
 
-import io.spirula.tools.vstart.Directories;
+import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -57,7 +57,7 @@ final class AotCacheTrainer {
             if (!serveS3(List.of("--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, work)) {
                 failed.add("radosgw --standalone");
             }
-            Directories.delete(work.resolve("s3"));
+            DirectoryTreeDeleter.delete(work.resolve("s3"));
         } finally {
             run(List.of("vstart", "destroy", "--dir", cluster), work, "");
         }
@@ -68,7 +68,7 @@ final class AotCacheTrainer {
             }
         }
         if (failed.isEmpty()) {
-            Directories.delete(work);
+            DirectoryTreeDeleter.delete(work);
         } else {
             System.out.println("AOT caches: these training runs failed, their commands start slower: "
                     + failed.toString().replace(CLASS_PATH, "...") + "; see " + work.resolve("training.log"));

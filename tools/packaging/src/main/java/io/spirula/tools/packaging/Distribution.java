@@ -1,6 +1,6 @@
 package io.spirula.tools.packaging;
 
-import io.spirula.tools.vstart.Directories;
+import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,24 +35,24 @@ public final class Distribution {
      *
      * @param kind selects the JVM options in launch.sh: {@code short}, {@code client} or {@code daemon}
      */
-    record Command(String name, String mainClass, String kind) {}
+    record LauncherScript(String name, String mainClass, String kind) {}
 
-    static final List<Command> COMMANDS = List.of(
-            new Command("ceph", "io.spirula.tools.ceph.CephCommand", "short"),
-            new Command("rados", "io.spirula.tools.rados.RadosCommand", "client"),
-            new Command("crushtool", "io.spirula.tools.crush.CrushTool", "short"),
-            new Command("monmaptool", "io.spirula.tools.monmaptool.MonMapTool", "short"),
-            new Command("osdmaptool", "io.spirula.tools.osdmaptool.OsdMapTool", "short"),
-            new Command("ceph-erasure-code-tool", "io.spirula.tools.erasure.ErasureCodeTool", "client"),
-            new Command("ceph-mon", "io.spirula.tools.launch.MonCommand", "daemon"),
-            new Command("ceph-monstore-tool", "io.spirula.tools.monstore.MonstoreTool", "client"),
-            new Command("ceph-objectstore-tool", "io.spirula.tools.objectstore.ObjectstoreTool", "client"),
-            new Command("ceph-osd", "io.spirula.tools.launch.OsdCommand", "daemon"),
-            new Command("ceph-mds", "io.spirula.tools.launch.MdsCommand", "daemon"),
-            new Command("radosgw", "io.spirula.tools.launch.RgwCommand", "daemon"),
-            new Command("radosgw-admin", "io.spirula.tools.rgwadmin.RadosgwAdmin", "short"),
-            new Command("spirula", "io.spirula.tools.deploy.Spirula", "short"),
-            new Command("vstart", "io.spirula.tools.vstart.Vstart", "short"));
+    static final List<LauncherScript> COMMANDS = List.of(
+            new LauncherScript("ceph", "io.spirula.tools.ceph.CephCommand", "short"),
+            new LauncherScript("rados", "io.spirula.tools.rados.RadosCommand", "client"),
+            new LauncherScript("crushtool", "io.spirula.tools.crush.CrushTool", "short"),
+            new LauncherScript("monmaptool", "io.spirula.tools.monmaptool.MonMapTool", "short"),
+            new LauncherScript("osdmaptool", "io.spirula.tools.osdmaptool.OsdMapTool", "short"),
+            new LauncherScript("ceph-erasure-code-tool", "io.spirula.tools.erasure.ErasureCodeTool", "client"),
+            new LauncherScript("ceph-mon", "io.spirula.tools.launch.MonCommand", "daemon"),
+            new LauncherScript("ceph-monstore-tool", "io.spirula.tools.monstore.MonstoreTool", "client"),
+            new LauncherScript("ceph-objectstore-tool", "io.spirula.tools.objectstore.ObjectstoreTool", "client"),
+            new LauncherScript("ceph-osd", "io.spirula.tools.launch.OsdCommand", "daemon"),
+            new LauncherScript("ceph-mds", "io.spirula.tools.launch.MdsCommand", "daemon"),
+            new LauncherScript("radosgw", "io.spirula.tools.launch.RgwCommand", "daemon"),
+            new LauncherScript("radosgw-admin", "io.spirula.tools.rgwadmin.RadosgwAdmin", "short"),
+            new LauncherScript("spirula", "io.spirula.tools.deploy.Spirula", "short"),
+            new LauncherScript("vstart", "io.spirula.tools.vstart.Vstart", "short"));
 
     private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
     private static final String NETTY_ARCHITECTURE = IS_ARM ? "aarch_64" : "x86_64";
@@ -69,7 +69,7 @@ public final class Distribution {
         Distribution distribution =
                 new Distribution(Path.of(args[0]).toAbsolutePath().normalize());
         Files.deleteIfExists(distribution.lib.resolve("jdk"));
-        Directories.delete(distribution.home);
+        DirectoryTreeDeleter.delete(distribution.home);
         List<String> classPath = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
         distribution.jars(classPath.subList(1, classPath.size()));
         distribution.scripts(Path.of(args[1]));
@@ -181,7 +181,7 @@ public final class Distribution {
     /** Writes a completion script for each command, to a path that ends with the command's name. */
     private void completion(Path template, String pathPrefix) throws IOException {
         String script = Files.readString(template);
-        for (Command command : COMMANDS) {
+        for (LauncherScript command : COMMANDS) {
             Path target = home.resolve(pathPrefix + command.name());
             Files.createDirectories(target.resolveSibling("."));
             Files.writeString(target, script.replace("@PROGRAM@", command.name()));
@@ -196,7 +196,7 @@ public final class Distribution {
         completion(sources.resolve("completion/complete.zsh"), "share/zsh/site-functions/_");
         String template = Files.readString(sources.resolve("command.sh"));
         Path bin = Files.createDirectories(home.resolve("bin"));
-        for (Command command : COMMANDS) {
+        for (LauncherScript command : COMMANDS) {
             Path script = bin.resolve(command.name());
             Files.writeString(
                     script,

@@ -2,7 +2,7 @@ package io.spirula.tools.packaging;
 
 import static io.spirula.tools.packaging.Distribution.architecture;
 
-import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ record PackageBuilder(Path home, Path extra, String version) {
                     control,
                     Files.readString(control)
                             .replace("@VERSION@", debianVersion(version))
-                            .replace("@FORMATS@", RocksStore.FORMAT)
+                            .replace("@FORMATS@", RocksExtentStoreFactory.FORMAT)
                             .replace("@ARCHITECTURE@", architecture().equals("aarch64") ? "arm64" : "amd64"));
             run("dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z6", root.toString(), target.toString());
         } finally {

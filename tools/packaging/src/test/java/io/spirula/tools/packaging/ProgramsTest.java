@@ -17,13 +17,14 @@ class ProgramsTest {
     @TempDir
     Path directory;
 
-    static List<Distribution.Command> programs() {
+    static List<Distribution.LauncherScript> programs() {
         return Distribution.COMMANDS;
     }
 
     @ParameterizedTest
     @MethodSource("programs")
-    void everyProgramHasHelpAndTheVersionOfThePomAndCompletesOptions(Distribution.Command program) throws Exception {
+    void everyProgramHasHelpAndTheVersionOfThePomAndCompletesOptions(Distribution.LauncherScript program)
+            throws Exception {
         String version = Files.readString(Path.of("pom.xml")).split("</?version>")[1];
         assertThat(java(program, "--version"))
                 .isIn("spirula " + version, "ceph version 16.2.15 (spirula-" + version + ") pacific (stable)");
@@ -71,7 +72,7 @@ class ProgramsTest {
                 .directory(directory.toFile()));
     }
 
-    private static String java(Distribution.Command program, String argument) throws Exception {
+    private static String java(Distribution.LauncherScript program, String argument) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return output(new ProcessBuilder(
                 java,

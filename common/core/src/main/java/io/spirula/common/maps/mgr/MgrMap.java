@@ -42,9 +42,9 @@ public record MgrMap(
         NavigableMap<Integer, NavigableSet<String>> alwaysOnModules,
         long activeFeatures,
         int lastFailureOsdEpoch,
-        List<Client> clients) {
+        List<ModuleRadosClient> clients) {
     /** A RADOS client instance of a manager module, which is blocklisted on failover. */
-    public record Client(String name, EntityAddrs addrs) {}
+    public record ModuleRadosClient(String name, EntityAddrs addrs) {}
 
     public static final Codec<MgrMap> CODEC = Codec.struct(12, 6, MgrMap::encode, MgrMap::decode);
     public static final MgrMap EMPTY = new MgrMap(
@@ -149,15 +149,15 @@ public record MgrMap(
                 decodeClients(in, version));
     }
 
-    private static List<Client> decodeClients(Decoder d, int version) {
+    private static List<ModuleRadosClient> decodeClients(Decoder d, int version) {
         List<EntityAddrs> addrs = version >= 11 ? d.list(5, e -> e.get(EntityAddrs.CODEC)) : List.of();
         List<String> names = version >= 12 ? d.list(4, Decoder::string) : List.of();
         if (version >= 12 && names.size() != addrs.size()) {
             throw new MalformedInput(addrs.size() + " addresses of clients and " + names.size() + " names");
         }
-        List<Client> clients = new ArrayList<>();
+        List<ModuleRadosClient> clients = new ArrayList<>();
         for (int i = 0; i < addrs.size(); i++) {
-            clients.add(new Client(version >= 12 ? names.get(i) : "", addrs.get(i)));
+            clients.add(new ModuleRadosClient(version >= 12 ? names.get(i) : "", addrs.get(i)));
         }
         return clients;
     }

@@ -3,7 +3,7 @@ package io.spirula.common.maps.mgr;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.CephRelease;
-import io.spirula.common.maps.MapFormats;
+import io.spirula.common.maps.ClusterMapDumpFormats;
 import java.util.Collection;
 import java.util.List;
 
@@ -20,8 +20,8 @@ final class MgrMapDump {
     static void dump(MgrMap map, Formatter f) {
         f.putUnsigned("epoch", map.epoch()).put("active_gid", map.activeGid());
         f.put("active_name", map.activeName());
-        MapFormats.dump(f, "active_addrs", map.activeAddrs());
-        f.put("active_addr", MapFormats.legacy(map.activeAddrs()));
+        ClusterMapDumpFormats.dump(f, "active_addrs", map.activeAddrs());
+        f.put("active_addr", ClusterMapDumpFormats.legacy(map.activeAddrs()));
         f.put("active_change", TimeFormats.local(map.activeChange()));
         f.putUnsigned("active_mgr_features", map.activeFeatures());
         f.put("available", map.available());
@@ -40,7 +40,7 @@ final class MgrMapDump {
         f.putUnsigned("last_failure_osd_epoch", map.lastFailureOsdEpoch());
         f.objects("active_clients", "client", map.clients(), c -> {
             f.put("name", c.name());
-            MapFormats.addrVector(f, c.addrs());
+            ClusterMapDumpFormats.addrVector(f, c.addrs());
         });
     }
 

@@ -4,7 +4,7 @@ import io.spirula.common.auth.KeyType;
 import io.spirula.common.auth.KeyTypePolicy;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
-import io.spirula.common.maps.MapFormats;
+import io.spirula.common.maps.ClusterMapDumpFormats;
 import java.util.stream.Collectors;
 
 /** Formats a monitor map as text or JSON, as Ceph does. Source: MonMap::dump and MonMap::print (mon/MonMap.cc). */
@@ -29,7 +29,7 @@ final class MonMapText {
         }
         for (int rank = 0; rank < map.size(); rank++) {
             MonInfo info = map.monitor(rank);
-            out.append(rank + ": " + MapFormats.addrs(info.addrs()) + " mon." + info.name());
+            out.append(rank + ": " + ClusterMapDumpFormats.addrs(info.addrs()) + " mon." + info.name());
             if (!info.crushLocation().isEmpty()) {
                 out.append("; crush_location ").append(location(info));
             }
@@ -118,8 +118,8 @@ final class MonMapText {
     static void monitor(MonMap map, int rank, Formatter f) {
         MonInfo info = map.monitor(rank);
         f.put("rank", rank).put("name", info.name());
-        MapFormats.dump(f, "public_addrs", info.addrs());
-        String legacy = MapFormats.legacy(info.addrs());
+        ClusterMapDumpFormats.dump(f, "public_addrs", info.addrs());
+        String legacy = ClusterMapDumpFormats.legacy(info.addrs());
         f.put("addr", legacy).put("public_addr", legacy);
         f.put("priority", info.priority()).put("weight", info.weight());
         f.put("crush_location", location(info));

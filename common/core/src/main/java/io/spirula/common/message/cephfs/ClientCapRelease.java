@@ -17,12 +17,12 @@ public record ClientCapRelease(List<Item> items, int epochBarrier) implements Me
      */
     public record Item(long ino, long capId, int issueSeq) {}
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.list(items, (i, o) -> o.u64(i.ino).u64(i.capId).u32(0).u32(i.issueSeq))
                 .u32(epochBarrier);
     }
 
-    private static ClientCapRelease decode(Payload.In in) {
+    private static ClientCapRelease decode(Payload.PayloadDecoder in) {
         return new ClientCapRelease(
                 in.list(24, d -> new Item(d.u64(), d.u64(), d.skip(4).i32())), in.version() >= 2 ? in.i32() : 0);
     }

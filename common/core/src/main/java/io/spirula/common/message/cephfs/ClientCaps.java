@@ -110,7 +110,7 @@ public record ClientCaps(
             int links,
             long xattrVersion,
             Bytes xattrs,
-            FileSize size,
+            FileSizeAndTruncation size,
             FileTimes times,
             FileLayout layout,
             InlineData inline,
@@ -122,7 +122,7 @@ public record ClientCaps(
                 0,
                 0,
                 Bytes.EMPTY,
-                new FileSize(0, 0, 0),
+                new FileSizeAndTruncation(0, 0, 0),
                 FileTimes.at(Instant.EPOCH),
                 FileLayout.NONE,
                 InlineData.OMITTED,
@@ -131,7 +131,7 @@ public record ClientCaps(
                 -1);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         CapInodeAttributes a = inode;
         out.u32(op).u64(cap.ino).u64(cap.realm).u64(cap.id).u32(cap.seq).u32(cap.issueSeq);
         out.u32(cap.caps)
@@ -169,7 +169,7 @@ public record ClientCaps(
         out.middle(a.xattrs);
     }
 
-    private static ClientCaps decode(Payload.In in) {
+    private static ClientCaps decode(Payload.PayloadDecoder in) {
         int op = in.i32();
         var cap = new CapState(in.u64(), in.u64(), in.u64(), in.i32(), in.i32(), in.i32(), in.i32(), in.i32());
         long follows = in.skip(4).u64();
@@ -183,7 +183,7 @@ public record ClientCaps(
         Decoder file = op == EXPORT ? new Decoder(Bytes.zeros(FILE_BYTES)) : in;
         long bytes = file.u64();
         long maxSize = file.u64();
-        var size = new FileSize(bytes, file.u64(), file.i32());
+        var size = new FileSizeAndTruncation(bytes, file.u64(), file.i32());
         Instant mtime = file.time();
         Instant atime = file.time();
         Instant ctime = file.time();

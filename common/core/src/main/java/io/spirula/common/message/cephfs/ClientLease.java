@@ -14,12 +14,12 @@ public record ClientLease(int action, long directory, int seq, int durationMs, B
     public static final int RELEASE = 2;
     public static final int RENEW = 3;
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u8(action).u16(LeaseStat.VALID).u64(directory).u64(2).u64(InodeStat.HEAD);
         out.u32(seq).u32(durationMs).bytes(name);
     }
 
-    private static ClientLease decode(Payload.In in) {
+    private static ClientLease decode(Payload.PayloadDecoder in) {
         return new ClientLease(in.u8(), in.skip(2).u64(), in.skip(16).i32(), in.i32(), in.name());
     }
 }

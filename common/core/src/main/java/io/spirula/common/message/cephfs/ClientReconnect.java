@@ -74,7 +74,7 @@ public record ClientReconnect(List<ReconnectedCap> caps, boolean more) implement
         }
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.data(new Encoder()
                 .list(caps, ReconnectedCap::encode)
                 .u32(0)
@@ -85,7 +85,7 @@ public record ClientReconnect(List<ReconnectedCap> caps, boolean more) implement
     /**
      * Decodes the message, skipping the client's snap realms: the MDS sends the client the current ones in any case.
      */
-    private static ClientReconnect decode(Payload.In in) {
+    private static ClientReconnect decode(Payload.PayloadDecoder in) {
         Decoder data = new Decoder(in.data());
         List<ReconnectedCap> caps = data.list(14, ReconnectedCap::decode);
         if (in.version() < 5) {

@@ -34,7 +34,7 @@ public record ClientReply(
     /** The dentry that a request refers to. A reply with a dentry but no target inode is a negative lookup. */
     public record Dentry(InodeStat directory, DirStat fragment, Bytes name, LeaseStat lease) {}
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(code)
                 .u32(result)
                 .u32(mdsMapEpoch)
@@ -54,7 +54,7 @@ public record ClientReply(
         }
     }
 
-    private static ClientReply decode(Payload.In in) {
+    private static ClientReply decode(Payload.PayloadDecoder in) {
         int code = in.i32();
         int result = in.i32();
         int epoch = in.i32();

@@ -96,7 +96,7 @@ public record ClientRequest(
     public record Encryption(Bytes alternateName, Bytes auth, Bytes file) {
         public static final Encryption NONE = new Encryption(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
 
-        private void encode(Payload.Out out) {
+        private void encode(Payload.PayloadEncoder out) {
             out.bytes(alternateName);
             if (!auth.isEmpty() || !file.isEmpty()) {
                 out.version(6, 1);
@@ -104,7 +104,7 @@ public record ClientRequest(
             }
         }
 
-        private static Encryption decode(Payload.In in) {
+        private static Encryption decode(Payload.PayloadDecoder in) {
             Bytes name = in.version() >= 5 ? in.name() : Bytes.EMPTY;
             return in.version() >= 6
                     ? new Encryption(name, in.name(), in.name())
@@ -146,7 +146,7 @@ public record ClientRequest(
         return (flags & FLAG_WANT_DENTRY) != 0;
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u16(1)
                 .u64(oldestTid)
                 .u32(mdsMapEpoch)
@@ -163,7 +163,7 @@ public record ClientRequest(
         out.data(data);
     }
 
-    private static ClientRequest decode(Payload.In in) {
+    private static ClientRequest decode(Payload.PayloadDecoder in) {
         if (in.version() < 4 || in.u16() != 1) {
             throw new MalformedInput("a file system request whose head is not of version 1");
         }

@@ -86,7 +86,7 @@ public record ClientSession(
         return new ClientSession(REQUEST_OPEN, 0, Instant.EPOCH, 0, metadata, FEATURES);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(op).u64(seq).time(stamp).u32(maxCaps).u32(0);
         if (metadata.isEmpty() && features == 0 && capAuths.isEmpty()) {
             out.version(1, 1);
@@ -102,7 +102,7 @@ public record ClientSession(
         }
     }
 
-    private static ClientSession decode(Payload.In in) {
+    private static ClientSession decode(Payload.PayloadDecoder in) {
         if (in.remaining() > MAX_BYTES) {
             throw new MalformedInput("a session message of " + in.remaining() + " bytes");
         }

@@ -21,14 +21,14 @@ public record ClientSnap(int op, long split, List<Long> inodes, List<Long> realm
     public static final int DESTROY = 2;
     public static final int SPLIT = 3;
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(op).u64(split).u32(inodes.size()).u32(realms.size()).u32(trace.size());
         inodes.forEach(out::u64);
         realms.forEach(out::u64);
         out.raw(trace);
     }
 
-    private static ClientSnap decode(Payload.In in) {
+    private static ClientSnap decode(Payload.PayloadDecoder in) {
         int op = in.i32();
         long split = in.u64();
         int inodes = in.count(8);

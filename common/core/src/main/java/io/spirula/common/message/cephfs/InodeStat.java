@@ -27,7 +27,7 @@ public record InodeStat(
         CapGrant cap,
         FileLayout layout,
         FileTimes times,
-        FileSize size,
+        FileSizeAndTruncation size,
         long maxSize,
         ModeAndOwner owner,
         int links,
@@ -106,7 +106,7 @@ public record InodeStat(
         var times = new FileTimes(in.time(), in.time(), in.time(), Instant.EPOCH, in.i32());
         long bytes = in.u64();
         long maxSize = in.u64();
-        var size = new FileSize(bytes, in.u64(), in.i32());
+        var size = new FileSizeAndTruncation(bytes, in.u64(), in.i32());
         var owner = new ModeAndOwner(in.i32(), in.i32(), in.i32());
         int links = in.i32();
         long files = in.u64();

@@ -116,7 +116,7 @@ public sealed interface RequestArgs {
      *
      * @param lock the requested lock; its client id is not sent, and is 0
      */
-    record Lock(int rule, FileLock lock, boolean blocks) implements RequestArgs {
+    record FileLockArgs(int rule, FileLock lock, boolean blocks) implements RequestArgs {
         public static final int FCNTL = 1;
         public static final int FLOCK = 2;
         public static final int FCNTL_INTERRUPT = 3;
@@ -148,7 +148,7 @@ public sealed interface RequestArgs {
             }
             case Setxattr a -> out.u32(a.flags).u32(a.osdMapEpoch);
             case SetLayout a -> a.layout.encodeLegacy(out);
-            case Lock a -> {
+            case FileLockArgs a -> {
                 out.u8(a.rule).u8(a.lock.type()).u64(a.lock.owner()).u64(a.lock.pid());
                 out.u64(a.lock.start()).u64(a.lock.length()).bool(a.blocks);
             }
@@ -197,11 +197,11 @@ public sealed interface RequestArgs {
         return new Setattr(in.i32(), owner, mtime, atime, in.time(), size, oldSize);
     }
 
-    private static Lock lock(Decoder in) {
+    private static FileLockArgs lock(Decoder in) {
         int rule = in.u8();
         int type = in.u8();
         long owner = in.u64();
         long pid = in.u64();
-        return new Lock(rule, new FileLock(in.u64(), in.u64(), 0, owner, pid, type), in.bool());
+        return new FileLockArgs(rule, new FileLock(in.u64(), in.u64(), 0, owner, pid, type), in.bool());
     }
 }

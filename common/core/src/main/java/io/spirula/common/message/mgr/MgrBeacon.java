@@ -5,7 +5,7 @@ import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
-import io.spirula.common.message.RawStruct;
+import io.spirula.common.message.UndecodedStruct;
 import io.spirula.common.message.mon.MonCommandDescription;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
@@ -29,7 +29,7 @@ public record MgrBeacon(
         List<MonCommandDescription> commands,
         Map<String, String> metadata,
         Map<String, String> services,
-        List<RawStruct> modules,
+        List<UndecodedStruct> modules,
         long features,
         List<EntityAddrs> clients,
         List<String> clientNames)
@@ -47,7 +47,7 @@ public record MgrBeacon(
         clientNames = List.copyOf(clientNames);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.put(EntityAddrs.CODEC, addrs)
                 .u64(gid)
@@ -58,13 +58,13 @@ public record MgrBeacon(
                 .list(commands, (v, o) -> o.put(MonCommandDescription.CODEC, v))
                 .map(metadata, (k, o) -> o.string(k), (v, o) -> o.string(v))
                 .map(services, (k, o) -> o.string(k), (v, o) -> o.string(v))
-                .list(modules, (v, o) -> o.put(RawStruct.CODEC, v))
+                .list(modules, (v, o) -> o.put(UndecodedStruct.CODEC, v))
                 .u64(features)
                 .list(clients, (v, o) -> o.put(EntityAddrs.CODEC, v))
                 .list(clientNames, (v, o) -> o.string(v));
     }
 
-    private static MgrBeacon decode(Payload.In in) {
+    private static MgrBeacon decode(Payload.PayloadDecoder in) {
         return new MgrBeacon(
                 PaxosServiceHeader.decode(in),
                 in.get(EntityAddrs.CODEC),
@@ -76,7 +76,7 @@ public record MgrBeacon(
                 in.list(d -> d.get(MonCommandDescription.CODEC)),
                 in.map(Decoder::string, Decoder::string),
                 in.map(Decoder::string, Decoder::string),
-                in.list(d -> d.get(RawStruct.CODEC)),
+                in.list(d -> d.get(UndecodedStruct.CODEC)),
                 in.u64(),
                 in.list(d -> d.get(EntityAddrs.CODEC)),
                 in.list(Decoder::string));

@@ -17,12 +17,12 @@ public record MgrCommand(long tid, Uuid fsid, List<String> command, Bytes input)
         command = List.copyOf(command);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid).list(command, (s, o) -> o.bytes(EscapedUtf8.encode(s)));
         out.data(input);
     }
 
-    private static MgrCommand decode(Payload.In in) {
+    private static MgrCommand decode(Payload.PayloadDecoder in) {
         return new MgrCommand(in.tid(), in.get(Uuid.CODEC), in.list(d -> EscapedUtf8.decode(d.bytes())), in.data());
     }
 }

@@ -13,12 +13,12 @@ public record MgrCommandReply(long tid, int result, String text, Bytes output) i
     public static final MessageType<MgrCommandReply> TYPE =
             new MessageType<>(0x70a, "MMgrCommandReply", 1, 1, MgrCommandReply::encode, MgrCommandReply::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(result).string(text);
         out.data(output);
     }
 
-    private static MgrCommandReply decode(Payload.In in) {
+    private static MgrCommandReply decode(Payload.PayloadDecoder in) {
         return new MgrCommandReply(in.tid(), in.i32(), in.string(), in.data());
     }
 }

@@ -28,7 +28,7 @@ public record MgrOpen(
     public static final MessageType<MgrOpen> TYPE =
             new MessageType<>(0x700, "MMgrOpen", 3, 1, MgrOpen::encode, MgrOpen::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.string(daemonName).string(serviceName);
         out.bool(service != null);
         if (service != null) {
@@ -38,7 +38,7 @@ public record MgrOpen(
         out.bytes(config).bytes(configDefaults);
     }
 
-    private static MgrOpen decode(Payload.In in) {
+    private static MgrOpen decode(Payload.PayloadDecoder in) {
         return new MgrOpen(
                 in.string(),
                 in.string(),

@@ -39,7 +39,7 @@ public record MgrReport(
         healthMetrics = List.copyOf(healthMetrics);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.string(daemonName)
                 .list(declareTypes, (v, o) -> o.put(PerfCounterType.CODEC, v))
                 .bytes(packed)
@@ -54,7 +54,7 @@ public record MgrReport(
                 .raw(metrics);
     }
 
-    private static MgrReport decode(Payload.In in) {
+    private static MgrReport decode(Payload.PayloadDecoder in) {
         return new MgrReport(
                 in.string(),
                 in.list(d -> d.get(PerfCounterType.CODEC)),

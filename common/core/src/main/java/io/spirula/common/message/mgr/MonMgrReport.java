@@ -30,7 +30,7 @@ public record MonMgrReport(
         progressEvents = Collections.unmodifiableMap(new LinkedHashMap<>(progressEvents));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.put(HealthChecks.CODEC, healthChecks)
                 .bytes(serviceMap)
@@ -39,7 +39,7 @@ public record MonMgrReport(
         out.data(digest);
     }
 
-    private static MonMgrReport decode(Payload.In in) {
+    private static MonMgrReport decode(Payload.PayloadDecoder in) {
         return new MonMgrReport(
                 PaxosServiceHeader.decode(in),
                 in.get(HealthChecks.CODEC),

@@ -10,11 +10,11 @@ import io.spirula.common.message.Payload;
 public record Auth(long version, int protocol, Bytes payload, int monMapEpoch) implements Message {
     public static final MessageType<Auth> TYPE = new MessageType<>(17, "MAuth", 1, 1, Auth::encode, Auth::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out).u32(protocol).bytes(payload).u32(monMapEpoch);
     }
 
-    private static Auth decode(Payload.In in) {
+    private static Auth decode(Payload.PayloadDecoder in) {
         return new Auth(PaxosServiceHeader.decode(in), in.i32(), in.bytes(), in.hasRemaining() ? in.i32() : 0);
     }
 }

@@ -16,11 +16,11 @@ public record ConfigMessage(Map<String, String> options) implements Message {
         options = SortedCollections.copy(options);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.map(options, (k, o) -> o.string(k), (v, o) -> o.string(v));
     }
 
-    private static ConfigMessage decode(Payload.In in) {
+    private static ConfigMessage decode(Payload.PayloadDecoder in) {
         return new ConfigMessage(in.map(Decoder::string, Decoder::string));
     }
 }

@@ -17,11 +17,11 @@ public record GetPoolStats(long tid, long version, Uuid fsid, List<String> pools
         pools = List.copyOf(pools);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out).put(Uuid.CODEC, fsid).list(pools, (s, o) -> o.string(s));
     }
 
-    private static GetPoolStats decode(Payload.In in) {
+    private static GetPoolStats decode(Payload.PayloadDecoder in) {
         return new GetPoolStats(in.tid(), PaxosServiceHeader.decode(in), in.get(Uuid.CODEC), in.list(Decoder::string));
     }
 }

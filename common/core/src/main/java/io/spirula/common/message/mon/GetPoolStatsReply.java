@@ -24,14 +24,14 @@ public record GetPoolStatsReply(long tid, long version, Uuid fsid, Map<String, P
         stats = Collections.unmodifiableMap(new LinkedHashMap<>(stats));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.put(Uuid.CODEC, fsid)
                 .map(stats, (k, o) -> o.string(k), (v, o) -> o.put(PoolStats.CODEC, v))
                 .bool(perPool);
     }
 
-    private static GetPoolStatsReply decode(Payload.In in) {
+    private static GetPoolStatsReply decode(Payload.PayloadDecoder in) {
         return new GetPoolStatsReply(
                 in.tid(),
                 PaxosServiceHeader.decode(in),

@@ -16,11 +16,11 @@ public record LogMessage(long version, Uuid fsid, List<LogEntry> entries) implem
         entries = List.copyOf(entries);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out).put(Uuid.CODEC, fsid).list(entries, (e, o) -> o.put(LogEntry.CODEC, e));
     }
 
-    private static LogMessage decode(Payload.In in) {
+    private static LogMessage decode(Payload.PayloadDecoder in) {
         return new LogMessage(PaxosServiceHeader.decode(in), in.get(Uuid.CODEC), in.list(d -> d.get(LogEntry.CODEC)));
     }
 }

@@ -53,7 +53,7 @@ public record MdsBeacon(
                 epoch, fsid, gid, state, seq, name, CompatSet.EMPTY, List.of(), Map.of(), monitorFeatures, "");
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(epochSeen, out);
         out.put(Uuid.CODEC, fsid).u64(gid).u32(state.code()).u64(seq).string(name);
         out.u32(-1).string("").put(CompatSet.CODEC, compat);
@@ -64,7 +64,7 @@ public record MdsBeacon(
         out.u64(features).u32(-1).bool(false).string(fileSystem);
     }
 
-    private static MdsBeacon decode(Payload.In in) {
+    private static MdsBeacon decode(Payload.PayloadDecoder in) {
         long epochSeen = PaxosServiceHeader.decode(in);
         Uuid fsid = in.get(Uuid.CODEC);
         long gid = in.u64();

@@ -19,11 +19,11 @@ public record MdsLoadTargets(long gid, List<Integer> targets) implements Message
         targets = List.copyOf(targets);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(0, out).u64(gid).list(targets, (rank, o) -> o.u32((int) rank));
     }
 
-    private static MdsLoadTargets decode(Payload.In in) {
+    private static MdsLoadTargets decode(Payload.PayloadDecoder in) {
         PaxosServiceHeader.decode(in);
         return new MdsLoadTargets(in.u64(), in.list(4, Decoder::i32));
     }

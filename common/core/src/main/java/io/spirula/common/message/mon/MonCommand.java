@@ -21,14 +21,14 @@ public record MonCommand(long tid, long version, Uuid fsid, List<String> command
         command = List.copyOf(command);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out)
                 .put(Uuid.CODEC, fsid)
                 .list(command, (s, o) -> o.bytes(EscapedUtf8.encode(s)));
         out.data(input);
     }
 
-    private static MonCommand decode(Payload.In in) {
+    private static MonCommand decode(Payload.PayloadDecoder in) {
         return new MonCommand(
                 in.tid(),
                 PaxosServiceHeader.decode(in),

@@ -21,12 +21,12 @@ public record MonCommandAck(long tid, long version, int result, String text, Lis
         command = List.copyOf(command);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out).u32(result).string(text).list(command, (s, o) -> o.string(s));
         out.data(output);
     }
 
-    private static MonCommandAck decode(Payload.In in) {
+    private static MonCommandAck decode(Payload.PayloadDecoder in) {
         return new MonCommandAck(
                 in.tid(), PaxosServiceHeader.decode(in), in.i32(), in.string(), in.list(Decoder::string), in.data());
     }

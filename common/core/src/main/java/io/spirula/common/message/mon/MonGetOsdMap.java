@@ -11,7 +11,7 @@ public record MonGetOsdMap(long version, int fullFirst, int fullLast, int increm
     public static final MessageType<MonGetOsdMap> TYPE =
             new MessageType<>(6, "MMonGetOSDMap", 1, 1, MonGetOsdMap::encode, MonGetOsdMap::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out)
                 .u32(fullFirst)
                 .u32(fullLast)
@@ -19,7 +19,7 @@ public record MonGetOsdMap(long version, int fullFirst, int fullLast, int increm
                 .u32(incrementalLast);
     }
 
-    private static MonGetOsdMap decode(Payload.In in) {
+    private static MonGetOsdMap decode(Payload.PayloadDecoder in) {
         return new MonGetOsdMap(PaxosServiceHeader.decode(in), in.i32(), in.i32(), in.i32(), in.i32());
     }
 }

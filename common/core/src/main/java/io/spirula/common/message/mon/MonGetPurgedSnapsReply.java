@@ -23,7 +23,7 @@ public record MonGetPurgedSnapsReply(long version, int start, int last, Map<Inte
         snaps = SortedCollections.copy(snaps);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out)
                 .u32(start)
                 .u32(last)
@@ -33,7 +33,7 @@ public record MonGetPurgedSnapsReply(long version, int start, int last, Map<Inte
                         (pools, o) -> o.map(pools, (pool, m) -> m.u64(pool), (s, m) -> m.put(IntervalSet.CODEC, s)));
     }
 
-    private static MonGetPurgedSnapsReply decode(Payload.In in) {
+    private static MonGetPurgedSnapsReply decode(Payload.PayloadDecoder in) {
         return new MonGetPurgedSnapsReply(
                 PaxosServiceHeader.decode(in),
                 in.i32(),

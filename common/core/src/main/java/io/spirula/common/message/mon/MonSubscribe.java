@@ -27,11 +27,11 @@ public record MonSubscribe(Map<String, Item> what, String hostname) implements M
         what = Collections.unmodifiableMap(new LinkedHashMap<>(what));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.map(what, (k, o) -> o.string(k), (v, o) -> o.put(Item.CODEC, v)).string(hostname);
     }
 
-    private static MonSubscribe decode(Payload.In in) {
+    private static MonSubscribe decode(Payload.PayloadDecoder in) {
         return new MonSubscribe(in.map(Decoder::string, d -> d.get(Item.CODEC)), in.version() >= 3 ? in.string() : "");
     }
 }

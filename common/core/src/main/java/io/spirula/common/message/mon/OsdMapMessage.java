@@ -33,7 +33,7 @@ public record OsdMapMessage(
         gapRemovedSnaps = SortedCollections.copy(gapRemovedSnaps);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid)
                 .map(incrementals, (e, o) -> o.u32(e), (b, o) -> o.bytes(b))
                 .map(fulls, (e, o) -> o.u32(e), (b, o) -> o.bytes(b))
@@ -45,7 +45,7 @@ public record OsdMapMessage(
                         (set, o) -> o.map(set, (from, s) -> s.u64(from), (count, s) -> s.u64(count)));
     }
 
-    private static OsdMapMessage decode(Payload.In in) {
+    private static OsdMapMessage decode(Payload.PayloadDecoder in) {
         return new OsdMapMessage(
                 in.get(Uuid.CODEC),
                 in.map(Decoder::i32, Decoder::bytes),

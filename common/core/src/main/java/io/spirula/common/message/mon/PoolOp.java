@@ -22,7 +22,7 @@ public record PoolOp(
     public static final MessageType<PoolOp> TYPE =
             new MessageType<>(49, "MPoolOp", 4, 2, PoolOp::encode, PoolOp::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out)
                 .put(Uuid.CODEC, fsid)
                 .u32(pool)
@@ -34,7 +34,7 @@ public record PoolOp(
                 .u16(crushRule);
     }
 
-    private static PoolOp decode(Payload.In in) {
+    private static PoolOp decode(Payload.PayloadDecoder in) {
         return new PoolOp(
                 in.tid(),
                 PaxosServiceHeader.decode(in),

@@ -22,7 +22,7 @@ public record PoolOpReply(
     public static final MessageType<PoolOpReply> TYPE =
             new MessageType<>(48, "MPoolOpReply", 1, 1, PoolOpReply::encode, PoolOpReply::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out)
                 .put(Uuid.CODEC, fsid)
                 .u32(result)
@@ -33,7 +33,7 @@ public record PoolOpReply(
         }
     }
 
-    private static PoolOpReply decode(Payload.In in) {
+    private static PoolOpReply decode(Payload.PayloadDecoder in) {
         return new PoolOpReply(
                 in.tid(),
                 PaxosServiceHeader.decode(in),

@@ -23,12 +23,12 @@ public record RemoveSnaps(Map<Integer, List<Long>> snaps) implements Message {
         snaps = SortedCollections.copy(snaps);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(0, out)
                 .map(snaps, (pool, o) -> o.u32((int) pool), (ids, o) -> o.list(ids, (id, e) -> e.u64(id)));
     }
 
-    private static RemoveSnaps decode(Payload.In in) {
+    private static RemoveSnaps decode(Payload.PayloadDecoder in) {
         PaxosServiceHeader.decode(in);
         return new RemoveSnaps(in.map(Decoder::i32, d -> d.list(8, Decoder::u64)));
     }

@@ -12,12 +12,12 @@ public record Statfs(long tid, long version, Uuid fsid, OptionalLong dataPool) i
     public static final MessageType<Statfs> TYPE =
             new MessageType<>(13, "MStatfs", 2, 1, Statfs::encode, Statfs::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out).put(Uuid.CODEC, fsid).bool(dataPool.isPresent());
         dataPool.ifPresent(pool -> out.u64(pool));
     }
 
-    private static Statfs decode(Payload.In in) {
+    private static Statfs decode(Payload.PayloadDecoder in) {
         return new Statfs(
                 in.tid(),
                 PaxosServiceHeader.decode(in),

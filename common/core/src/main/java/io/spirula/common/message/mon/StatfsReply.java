@@ -12,7 +12,7 @@ public record StatfsReply(
     public static final MessageType<StatfsReply> TYPE =
             new MessageType<>(14, "MStatfsReply", 1, 1, StatfsReply::encode, StatfsReply::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid)
                 .u64(version)
                 .u64(totalKib)
@@ -21,7 +21,7 @@ public record StatfsReply(
                 .u64(objects);
     }
 
-    private static StatfsReply decode(Payload.In in) {
+    private static StatfsReply decode(Payload.PayloadDecoder in) {
         return new StatfsReply(in.tid(), in.get(Uuid.CODEC), in.u64(), in.u64(), in.u64(), in.u64(), in.u64());
     }
 }

@@ -29,7 +29,7 @@ public record ObjectOp(int code, int flags, ObjectOpArgs args, Bytes input) {
     }
 
     public ObjectOp(OsdOpCode code, Bytes input) {
-        this(code, ObjectOpArgs.Raw.NONE, input);
+        this(code, ObjectOpArgs.UndecodedArgs.NONE, input);
     }
 
     public ObjectOp(OsdOpCode code) {
@@ -56,10 +56,10 @@ public record ObjectOp(int code, int flags, ObjectOpArgs args, Bytes input) {
     }
 
     /** A decoded ceph_osd_op. The operation's payload is elsewhere in the message. */
-    record Header(int code, int flags, ObjectOpArgs args, int payloadLength) {
-        static Header decode(Decoder in) {
+    record DecodedCephOsdOp(int code, int flags, ObjectOpArgs args, int payloadLength) {
+        static DecodedCephOsdOp decode(Decoder in) {
             int code = in.u16();
-            return new Header(code, in.i32(), ObjectOpArgs.decode(code, in), in.i32());
+            return new DecodedCephOsdOp(code, in.i32(), ObjectOpArgs.decode(code, in), in.i32());
         }
 
         /**

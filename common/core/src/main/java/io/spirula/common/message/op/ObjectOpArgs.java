@@ -24,7 +24,8 @@ public sealed interface ObjectOpArgs {
      * The arguments of a call of a class method: the lengths of the class's name, the method's name and the method's
      * input within the operation's input.
      */
-    record Call(int classLength, int methodLength, int argumentCount, int inputLength) implements ObjectOpArgs {}
+    record ClassMethodCallArgs(int classLength, int methodLength, int argumentCount, int inputLength)
+            implements ObjectOpArgs {}
 
     record PgList(long count, int startEpoch) implements ObjectOpArgs {}
 
@@ -60,8 +61,8 @@ public sealed interface ObjectOpArgs {
     }
 
     /** The undecoded arguments of an operation without arguments, or of an unknown operation. */
-    record Raw(Bytes bytes) implements ObjectOpArgs {
-        public static final Raw NONE = new Raw(Bytes.zeros(SIZE));
+    record UndecodedArgs(Bytes bytes) implements ObjectOpArgs {
+        public static final UndecodedArgs NONE = new UndecodedArgs(Bytes.zeros(SIZE));
     }
 
     static void encode(ObjectOpArgs args, Encoder out) {
@@ -70,7 +71,7 @@ public sealed interface ObjectOpArgs {
             case Extent a -> out.u64(a.offset).u64(a.length).u64(a.truncateSize).u32(a.truncateSequence);
             case Xattr a ->
                 out.u32(a.nameLength).u32(a.valueLength).u8(a.comparison).u8(a.mode);
-            case Call a ->
+            case ClassMethodCallArgs a ->
                 out.u8(a.classLength).u8(a.methodLength).u8(a.argumentCount).u32(a.inputLength);
             case PgList a -> out.u64(a.count).u32(a.startEpoch);
             case Snap a -> out.u64(a.id);
@@ -83,7 +84,7 @@ public sealed interface ObjectOpArgs {
                 out.u64(a.expectedObjectSize).u64(a.expectedWriteSize).u32(a.flags);
             case WriteSame a -> out.u64(a.offset).u64(a.length).u64(a.dataLength);
             case Checksum a -> out.u64(a.offset).u64(a.length).u32(a.chunkSize).u8(a.type);
-            case Raw a -> out.raw(a.bytes);
+            case UndecodedArgs a -> out.raw(a.bytes);
         }
         out.zeros(SIZE - (out.size() - from));
     }
@@ -92,10 +93,10 @@ public sealed interface ObjectOpArgs {
         Bytes bytes = whole.raw(SIZE);
         OsdOpCode op = OsdOpCode.of(code);
         Decoder in = new Decoder(bytes);
-        return switch (op == null ? OsdOpCode.Args.RAW : op.args()) {
+        return switch (op == null ? OsdOpCode.ArgsLayout.RAW : op.args()) {
             case EXTENT -> new Extent(in.u64(), in.u64(), in.u64(), in.i32());
             case XATTR -> new Xattr(in.i32(), in.i32(), in.u8(), in.u8());
-            case CALL -> new Call(in.u8(), in.u8(), in.u8(), in.i32());
+            case CALL -> new ClassMethodCallArgs(in.u8(), in.u8(), in.u8(), in.i32());
             case PG_LIST -> new PgList(in.u64(), in.i32());
             case SNAP -> new Snap(in.u64());
             case WATCH -> new Watch(in.u64(), in.u64(), in.u8(), in.i32(), in.i32());
@@ -105,7 +106,7 @@ public sealed interface ObjectOpArgs {
             case ALLOC_HINT -> new AllocHint(in.u64(), in.u64(), in.i32());
             case WRITE_SAME -> new WriteSame(in.u64(), in.u64(), in.u64());
             case CHECKSUM -> new Checksum(in.u64(), in.u64(), in.i32(), in.u8());
-            case RAW -> new Raw(bytes.compact());
+            case RAW -> new UndecodedArgs(bytes.compact());
         };
     }
 }

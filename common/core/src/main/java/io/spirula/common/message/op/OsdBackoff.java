@@ -30,7 +30,7 @@ public record OsdBackoff(ShardPgId pg, int epoch, Op op, long id, ObjectId begin
     public static final MessageType<OsdBackoff> TYPE =
             new MessageType<>(61, "MOSDBackoff", 1, 1, OsdBackoff::encode, OsdBackoff::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(ShardPgId.CODEC, pg)
                 .u32(epoch)
                 .u8(op.code)
@@ -39,7 +39,7 @@ public record OsdBackoff(ShardPgId pg, int epoch, Op op, long id, ObjectId begin
                 .put(ObjectId.CODEC, end);
     }
 
-    private static OsdBackoff decode(Payload.In in) {
+    private static OsdBackoff decode(Payload.PayloadDecoder in) {
         return new OsdBackoff(
                 in.get(ShardPgId.CODEC),
                 in.i32(),

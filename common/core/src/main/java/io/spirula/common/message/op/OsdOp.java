@@ -79,7 +79,7 @@ public record OsdOp(
         return (flags & flag) != 0;
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(ShardPgId.CODEC, pg).u32(object.hash()).u32(epoch).u32(flags).put(ReqId.CODEC, reqId);
         TraceInfo.encode(out);
         out.u32(clientIncarnation)
@@ -100,7 +100,7 @@ public record OsdOp(
                 : ObjectLocator.of(object.pool(), object.namespace(), object.key());
     }
 
-    private static OsdOp decode(Payload.In in) {
+    private static OsdOp decode(Payload.PayloadDecoder in) {
         if (in.version() != TYPE.version()) {
             throw new MalformedInput("a request in version " + in.version() + ", from a client before luminous");
         }
@@ -138,7 +138,7 @@ public record OsdOp(
         List<ObjectOp> ops = new ArrayList<>(count);
         int at = 0;
         for (int i = 0; i < count; i++) {
-            ObjectOp.Header h = ObjectOp.Header.decode(in);
+            ObjectOp.DecodedCephOsdOp h = ObjectOp.DecodedCephOsdOp.decode(in);
             ops.add(new ObjectOp(h.code(), h.flags(), h.args(), h.payload(data, at)));
             at += h.payloadLength();
         }

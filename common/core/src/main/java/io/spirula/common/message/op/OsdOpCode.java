@@ -13,89 +13,89 @@ import org.jspecify.annotations.Nullable;
  * what a class method does.
  */
 public enum OsdOpCode {
-    READ(0x1201, "read", Args.EXTENT),
-    STAT(0x1202, "stat", Args.RAW),
-    MAPEXT(0x1203, "mapext", Args.EXTENT),
-    MASKTRUNC(0x1204, "masktrunc", Args.EXTENT),
-    SPARSE_READ(0x1205, "sparse-read", Args.EXTENT),
-    NOTIFY(0x1206, "notify", Args.NOTIFY),
-    NOTIFY_ACK(0x1207, "notify-ack", Args.NOTIFY),
-    ASSERT_VER(0x1208, "assert-version", Args.ASSERT_VERSION),
-    LIST_WATCHERS(0x1209, "list-watchers", Args.RAW),
-    LIST_SNAPS(0x120a, "list-snaps", Args.RAW),
-    SYNC_READ(0x120b, "sync_read", Args.EXTENT),
-    TMAPGET(0x120c, "tmapget", Args.RAW),
-    OMAPGETKEYS(0x1211, "omap-get-keys", Args.RAW),
-    OMAPGETVALS(0x1212, "omap-get-vals", Args.RAW),
-    OMAPGETHEADER(0x1213, "omap-get-header", Args.RAW),
-    OMAPGETVALSBYKEYS(0x1214, "omap-get-vals-by-keys", Args.RAW),
-    OMAP_CMP(0x1219, "omap-cmp", Args.RAW),
-    ISDIRTY(0x121d, "isdirty", Args.RAW),
-    COPY_GET(0x121e, "copy-get", Args.RAW),
-    CHECKSUM(0x121f, "checksum", Args.CHECKSUM),
-    CMPEXT(0x1220, "cmpext", Args.EXTENT),
+    READ(0x1201, "read", ArgsLayout.EXTENT),
+    STAT(0x1202, "stat", ArgsLayout.RAW),
+    MAPEXT(0x1203, "mapext", ArgsLayout.EXTENT),
+    MASKTRUNC(0x1204, "masktrunc", ArgsLayout.EXTENT),
+    SPARSE_READ(0x1205, "sparse-read", ArgsLayout.EXTENT),
+    NOTIFY(0x1206, "notify", ArgsLayout.NOTIFY),
+    NOTIFY_ACK(0x1207, "notify-ack", ArgsLayout.NOTIFY),
+    ASSERT_VER(0x1208, "assert-version", ArgsLayout.ASSERT_VERSION),
+    LIST_WATCHERS(0x1209, "list-watchers", ArgsLayout.RAW),
+    LIST_SNAPS(0x120a, "list-snaps", ArgsLayout.RAW),
+    SYNC_READ(0x120b, "sync_read", ArgsLayout.EXTENT),
+    TMAPGET(0x120c, "tmapget", ArgsLayout.RAW),
+    OMAPGETKEYS(0x1211, "omap-get-keys", ArgsLayout.RAW),
+    OMAPGETVALS(0x1212, "omap-get-vals", ArgsLayout.RAW),
+    OMAPGETHEADER(0x1213, "omap-get-header", ArgsLayout.RAW),
+    OMAPGETVALSBYKEYS(0x1214, "omap-get-vals-by-keys", ArgsLayout.RAW),
+    OMAP_CMP(0x1219, "omap-cmp", ArgsLayout.RAW),
+    ISDIRTY(0x121d, "isdirty", ArgsLayout.RAW),
+    COPY_GET(0x121e, "copy-get", ArgsLayout.RAW),
+    CHECKSUM(0x121f, "checksum", ArgsLayout.CHECKSUM),
+    CMPEXT(0x1220, "cmpext", ArgsLayout.EXTENT),
 
-    WRITE(0x2201, "write", Args.EXTENT),
-    WRITEFULL(0x2202, "writefull", Args.EXTENT),
-    TRUNCATE(0x2203, "truncate", Args.EXTENT),
-    ZERO(0x2204, "zero", Args.EXTENT),
-    DELETE(0x2205, "delete", Args.RAW),
-    APPEND(0x2206, "append", Args.EXTENT),
-    STARTSYNC(0x2207, "startsync", Args.RAW),
-    SETTRUNC(0x2208, "settrunc", Args.EXTENT),
-    TRIMTRUNC(0x2209, "trimtrunc", Args.EXTENT),
-    TMAPUP(0x320a, "tmapup", Args.RAW),
-    TMAPPUT(0x220b, "tmapput", Args.RAW),
-    CREATE(0x220d, "create", Args.RAW),
-    ROLLBACK(0x220e, "rollback", Args.SNAP),
-    WATCH(0x220f, "watch", Args.WATCH),
-    OMAPSETVALS(0x2215, "omap-set-vals", Args.RAW),
-    OMAPSETHEADER(0x2216, "omap-set-header", Args.RAW),
-    OMAPCLEAR(0x2217, "omap-clear", Args.RAW),
-    OMAPRMKEYS(0x2218, "omap-rm-keys", Args.RAW),
-    COPY_FROM(0x221a, "copy-from", Args.COPY_FROM),
-    UNDIRTY(0x221c, "undirty", Args.RAW),
-    TMAP2OMAP(0x3222, "tmap2omap", Args.RAW),
-    SETALLOCHINT(0x2223, "set-alloc-hint", Args.ALLOC_HINT),
-    CACHE_PIN(0x2224, "cache-pin", Args.RAW),
-    CACHE_UNPIN(0x2225, "cache-unpin", Args.RAW),
-    WRITESAME(0x2226, "write-same", Args.WRITE_SAME),
-    SET_REDIRECT(0x2227, "set-redirect", Args.RAW),
-    TIER_PROMOTE(0x2229, "tier-promote", Args.RAW),
-    UNSET_MANIFEST(0x222a, "unset-manifest", Args.RAW),
-    COPY_FROM2(0x222d, "copy-from2", Args.COPY_FROM),
-    OMAPRMKEYRANGE(0x222c, "omap-rm-key-range", Args.RAW),
+    WRITE(0x2201, "write", ArgsLayout.EXTENT),
+    WRITEFULL(0x2202, "writefull", ArgsLayout.EXTENT),
+    TRUNCATE(0x2203, "truncate", ArgsLayout.EXTENT),
+    ZERO(0x2204, "zero", ArgsLayout.EXTENT),
+    DELETE(0x2205, "delete", ArgsLayout.RAW),
+    APPEND(0x2206, "append", ArgsLayout.EXTENT),
+    STARTSYNC(0x2207, "startsync", ArgsLayout.RAW),
+    SETTRUNC(0x2208, "settrunc", ArgsLayout.EXTENT),
+    TRIMTRUNC(0x2209, "trimtrunc", ArgsLayout.EXTENT),
+    TMAPUP(0x320a, "tmapup", ArgsLayout.RAW),
+    TMAPPUT(0x220b, "tmapput", ArgsLayout.RAW),
+    CREATE(0x220d, "create", ArgsLayout.RAW),
+    ROLLBACK(0x220e, "rollback", ArgsLayout.SNAP),
+    WATCH(0x220f, "watch", ArgsLayout.WATCH),
+    OMAPSETVALS(0x2215, "omap-set-vals", ArgsLayout.RAW),
+    OMAPSETHEADER(0x2216, "omap-set-header", ArgsLayout.RAW),
+    OMAPCLEAR(0x2217, "omap-clear", ArgsLayout.RAW),
+    OMAPRMKEYS(0x2218, "omap-rm-keys", ArgsLayout.RAW),
+    COPY_FROM(0x221a, "copy-from", ArgsLayout.COPY_FROM),
+    UNDIRTY(0x221c, "undirty", ArgsLayout.RAW),
+    TMAP2OMAP(0x3222, "tmap2omap", ArgsLayout.RAW),
+    SETALLOCHINT(0x2223, "set-alloc-hint", ArgsLayout.ALLOC_HINT),
+    CACHE_PIN(0x2224, "cache-pin", ArgsLayout.RAW),
+    CACHE_UNPIN(0x2225, "cache-unpin", ArgsLayout.RAW),
+    WRITESAME(0x2226, "write-same", ArgsLayout.WRITE_SAME),
+    SET_REDIRECT(0x2227, "set-redirect", ArgsLayout.RAW),
+    TIER_PROMOTE(0x2229, "tier-promote", ArgsLayout.RAW),
+    UNSET_MANIFEST(0x222a, "unset-manifest", ArgsLayout.RAW),
+    COPY_FROM2(0x222d, "copy-from2", ArgsLayout.COPY_FROM),
+    OMAPRMKEYRANGE(0x222c, "omap-rm-key-range", ArgsLayout.RAW),
 
-    CACHE_FLUSH(0x821f, "cache-flush", Args.RAW),
-    CACHE_EVICT(0x8220, "cache-evict", Args.RAW),
-    CACHE_TRY_FLUSH(0x8221, "cache-try-flush", Args.RAW),
-    SET_CHUNK(0x8228, "set-chunk", Args.RAW),
-    TIER_FLUSH(0x822b, "tier-flush", Args.RAW),
-    TIER_EVICT(0x822c, "tier-evict", Args.RAW),
+    CACHE_FLUSH(0x821f, "cache-flush", ArgsLayout.RAW),
+    CACHE_EVICT(0x8220, "cache-evict", ArgsLayout.RAW),
+    CACHE_TRY_FLUSH(0x8221, "cache-try-flush", ArgsLayout.RAW),
+    SET_CHUNK(0x8228, "set-chunk", ArgsLayout.RAW),
+    TIER_FLUSH(0x822b, "tier-flush", ArgsLayout.RAW),
+    TIER_EVICT(0x822c, "tier-evict", ArgsLayout.RAW),
 
-    GETXATTR(0x1301, "getxattr", Args.XATTR),
-    GETXATTRS(0x1302, "getxattrs", Args.RAW),
-    CMPXATTR(0x1303, "cmpxattr", Args.XATTR),
-    SETXATTR(0x2301, "setxattr", Args.XATTR),
-    SETXATTRS(0x2302, "setxattrs", Args.XATTR),
-    RESETXATTRS(0x2303, "resetxattrs", Args.XATTR),
-    RMXATTR(0x2304, "rmxattr", Args.XATTR),
+    GETXATTR(0x1301, "getxattr", ArgsLayout.XATTR),
+    GETXATTRS(0x1302, "getxattrs", ArgsLayout.RAW),
+    CMPXATTR(0x1303, "cmpxattr", ArgsLayout.XATTR),
+    SETXATTR(0x2301, "setxattr", ArgsLayout.XATTR),
+    SETXATTRS(0x2302, "setxattrs", ArgsLayout.XATTR),
+    RESETXATTRS(0x2303, "resetxattrs", ArgsLayout.XATTR),
+    RMXATTR(0x2304, "rmxattr", ArgsLayout.XATTR),
 
-    CALL(0x1401, "call", Args.CALL),
+    CALL(0x1401, "call", ArgsLayout.CALL),
 
-    PGLS(0x1501, "pgls", Args.PG_LIST),
-    PGLS_FILTER(0x1502, "pgls-filter", Args.PG_LIST),
-    PG_HITSET_LS(0x1503, "pg-hitset-ls", Args.RAW),
-    PG_HITSET_GET(0x1504, "pg-hitset-get", Args.RAW),
-    PGNLS(0x1505, "pgnls", Args.PG_LIST),
-    PGNLS_FILTER(0x1506, "pgnls-filter", Args.PG_LIST),
-    SCRUBLS(0x1507, "scrubls", Args.RAW);
+    PGLS(0x1501, "pgls", ArgsLayout.PG_LIST),
+    PGLS_FILTER(0x1502, "pgls-filter", ArgsLayout.PG_LIST),
+    PG_HITSET_LS(0x1503, "pg-hitset-ls", ArgsLayout.RAW),
+    PG_HITSET_GET(0x1504, "pg-hitset-get", ArgsLayout.RAW),
+    PGNLS(0x1505, "pgnls", ArgsLayout.PG_LIST),
+    PGNLS_FILTER(0x1506, "pgnls-filter", ArgsLayout.PG_LIST),
+    SCRUBLS(0x1507, "scrubls", ArgsLayout.RAW);
 
     /**
      * The forms of arguments, which correspond to the members of ceph_osd_op's union. RAW stands for no arguments or
      * undecoded ones.
      */
-    enum Args {
+    enum ArgsLayout {
         EXTENT,
         XATTR,
         CALL,
@@ -127,9 +127,9 @@ public enum OsdOpCode {
 
     private final int code;
     private final String label;
-    private final Args args;
+    private final ArgsLayout args;
 
-    OsdOpCode(int code, String label, Args args) {
+    OsdOpCode(int code, String label, ArgsLayout args) {
         this.code = code;
         this.label = label;
         this.args = args;
@@ -144,7 +144,7 @@ public enum OsdOpCode {
         return code;
     }
 
-    Args args() {
+    ArgsLayout args() {
         return args;
     }
 

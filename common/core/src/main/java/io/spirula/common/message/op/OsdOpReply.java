@@ -42,7 +42,7 @@ public record OsdOpReply(
         ops = List.copyOf(ops);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.bytes(object)
                 .put(PgId.CODEC, pg)
                 .u64(flags)
@@ -65,7 +65,7 @@ public record OsdOpReply(
         TraceInfo.encode(out);
     }
 
-    private static OsdOpReply decode(Payload.In in) {
+    private static OsdOpReply decode(Payload.PayloadDecoder in) {
         if (in.version() < TYPE.version()) {
             throw new MalformedInput("a reply in version " + in.version() + ", from an OSD before luminous");
         }
@@ -76,14 +76,14 @@ public record OsdOpReply(
         EVersion badReplayVersion = in.get(EVersion.CODEC);
         int epoch = in.i32();
         int count = in.count(ObjectOp.HEADER_SIZE);
-        List<ObjectOp.Header> headers = new ArrayList<>(count);
+        List<ObjectOp.DecodedCephOsdOp> headers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            headers.add(ObjectOp.Header.decode(in));
+            headers.add(ObjectOp.DecodedCephOsdOp.decode(in));
         }
         int retryAttempt = in.i32();
         int at = 0;
         List<ObjectOpResult> ops = new ArrayList<>(count);
-        for (ObjectOp.Header h : headers) {
+        for (ObjectOp.DecodedCephOsdOp h : headers) {
             ops.add(new ObjectOpResult(h.code(), h.flags(), h.args(), in.i32(), h.payload(in.data(), at)));
             at += h.payloadLength();
         }

@@ -37,7 +37,7 @@ public record WatchNotify(
     public static final MessageType<WatchNotify> TYPE =
             new MessageType<>(44, "MWatchNotify", 3, 1, WatchNotify::encode, WatchNotify::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u8(1)
                 .u8(op.code)
                 .u64(cookie)
@@ -49,7 +49,7 @@ public record WatchNotify(
         out.data(data);
     }
 
-    private static WatchNotify decode(Payload.In in) {
+    private static WatchNotify decode(Payload.PayloadDecoder in) {
         in.u8();
         Op op = Op.of(in.u8());
         return new WatchNotify(

@@ -30,14 +30,15 @@ public final class FileDescriptorWatcher implements AutoCloseable {
      */
     public static FileDescriptorWatcher start(Reactor reactor, int descriptor, Runnable readable) {
         NettyReactor netty = (NettyReactor) reactor;
-        Future<IoRegistration> registered =
-                ((IoEventLoop) netty.loop()).register(new Handle(netty, new FileDescriptor(descriptor), readable));
+        Future<IoRegistration> registered = ((IoEventLoop) netty.loop())
+                .register(new EpollReadHandle(netty, new FileDescriptor(descriptor), readable));
         IoRegistration registration = registered.syncUninterruptibly().getNow(); // complete, on the loop's own thread
         registration.submit(EpollIoOps.EPOLLIN);
         return new FileDescriptorWatcher(registration);
     }
 
-    private record Handle(NettyReactor reactor, FileDescriptor fd, Runnable readable) implements EpollIoHandle {
+    private record EpollReadHandle(NettyReactor reactor, FileDescriptor fd, Runnable readable)
+            implements EpollIoHandle {
         @Override
         public void handle(IoRegistration registration, IoEvent event) {
             try {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * passes received bytes on without copying them.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write reaches exceptionCaught. Closing needs no result.
-final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.Link, Transport.ByteSource {
+final class NettyLink extends ChannelInboundHandlerAdapter
+        implements Transport.ByteStreamConnection, Transport.ByteSource {
     /** The largest buffer that Netty's pool caches for a thread. */
     private static final int CHUNK_BYTES = 32 << 10;
     /** The number of bytes after which a long message is flushed, while its copied bytes are still in the CPU cache. */

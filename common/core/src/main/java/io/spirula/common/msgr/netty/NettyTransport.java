@@ -92,7 +92,7 @@ public final class NettyTransport implements Transport {
             try {
                 return listen(address.withPort(port), acceptor);
             } catch (UncheckedIOException e) {
-                if (!BindFailure.isInUse(address.toSocketAddress(), e)) {
+                if (!BindFailureExplainer.isInUse(address.toSocketAddress(), e)) {
                     throw e;
                 }
             }
@@ -120,7 +120,7 @@ public final class NettyTransport implements Transport {
                     "cannot listen on " + address.host() + ":" + address.port() + ": "
                             + (cause == null
                                     ? "the bind did not finish"
-                                    : BindFailure.reason(address.toSocketAddress(), cause)),
+                                    : BindFailureExplainer.reason(address.toSocketAddress(), cause)),
                     new IOException(cause));
         }
         listening = server;

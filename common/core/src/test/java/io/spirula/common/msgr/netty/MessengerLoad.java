@@ -135,6 +135,6 @@ final class MessengerLoad {
                 new MonAuthClient(settings, EntityName.parse("mon.a"), keys, random),
                 new MonAuthServer(settings, keys, () -> 1, () -> false, random),
                 random,
-                (sender, payload) -> Ping.TYPE.decoder().apply(new Payload.In(payload)));
+                (sender, payload) -> Ping.TYPE.decoder().apply(new Payload.PayloadDecoder(payload)));
     }
 }

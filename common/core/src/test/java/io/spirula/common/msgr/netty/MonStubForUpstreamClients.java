@@ -113,7 +113,7 @@ final class MonStubForUpstreamClients {
         ByteArrayOutputStream seen = new ByteArrayOutputStream();
         return new Transport.LinkHandler() {
             @Override
-            public void connected(Transport.Link link) {
+            public void connected(Transport.ByteStreamConnection link) {
                 handler.connected(link);
             }
 

@@ -22,7 +22,7 @@ class NettyLinkTest {
 
     private final Transport.LinkHandler handler = new Transport.LinkHandler() {
         @Override
-        public void connected(Transport.Link link) {}
+        public void connected(Transport.ByteStreamConnection link) {}
 
         @Override
         public void received(Transport.ByteSource source) {}

@@ -3,7 +3,7 @@ package io.spirula.common.msgr.netty;
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthServer;
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.ServiceAuthServer;
@@ -52,7 +52,7 @@ final class UpstreamAuthProbe {
     }
 
     static final class Party implements Dispatcher {
-        final ClientAuth auth;
+        final CephxClientAuthenticator auth;
         final AsyncMessenger messenger;
         final NettyReactor reactor;
         CompletableFuture<Bytes> reply = new CompletableFuture<>();
@@ -61,8 +61,13 @@ final class UpstreamAuthProbe {
         Party(NettyReactor reactor, EntityName name, long number, Keyring keyring, Clock clock) {
             this.reactor = reactor;
             SecureRandom random = new SecureRandom();
-            auth = new ClientAuth(
-                    AuthSettings.defaults(name.type()), name, keyring, ClientAuth.CLIENT_SERVICES, random, clock);
+            auth = new CephxClientAuthenticator(
+                    AuthSettings.defaults(name.type()),
+                    name,
+                    keyring,
+                    CephxClientAuthenticator.CLIENT_SERVICES,
+                    random,
+                    clock);
             messenger = new AsyncMessenger(
                     reactor,
                     new NettyTransport(reactor, MessengerOptions.client()),
@@ -141,10 +146,11 @@ final class UpstreamAuthProbe {
                 AuthSettings.defaults(EntityType.OSD).withUnsealedTickets(true),
                 osd.auth.rotatingKeys(),
                 new SecureRandom());
-        AuthServer.Exchange there = service.begin(EntityType.CLIENT);
-        AuthClient.Exchange here = client.auth.begin(EntityType.OSD);
+        AuthServer.ServerAuthHandshake there = service.begin(EntityType.CLIENT);
+        AuthClient.ClientAuthHandshake here = client.auth.begin(EntityType.OSD);
         AuthClient.Request request = here.request();
-        var more = (AuthServer.Reply.More) there.request(request.method(), ConnectionMode.SECURE, request.payload());
+        var more = (AuthServer.Reply.NeedsMoreData)
+                there.request(request.method(), ConnectionMode.SECURE, request.payload());
         var done = (AuthServer.Reply.Done) there.more(here.replyMore(more.payload()));
         AuthClient.SessionSecrets outcome = here.done(done.peer().globalId(), ConnectionMode.SECURE, done.payload());
         System.out.println("an upstream ticket is accepted: " + done.peer().name() + " caps "

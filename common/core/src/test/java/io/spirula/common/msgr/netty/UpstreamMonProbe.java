@@ -1,7 +1,7 @@
 package io.spirula.common.msgr.netty;
 
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.auth.ClientAuth;
+import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
@@ -31,8 +31,13 @@ final class UpstreamMonProbe {
                 AuthSettings.of(EntityType.CLIENT, args[2], args[2], args[2]).withMonModes(modes, modes, modes);
         NettyReactor reactor = NettyReactor.start("client");
         SecureRandom random = new SecureRandom();
-        ClientAuth auth = new ClientAuth(
-                settings, EntityName.client("admin"), keyring, ClientAuth.CLIENT_SERVICES, random, reactor.clock());
+        CephxClientAuthenticator auth = new CephxClientAuthenticator(
+                settings,
+                EntityName.client("admin"),
+                keyring,
+                CephxClientAuthenticator.CLIENT_SERVICES,
+                random,
+                reactor.clock());
         CompletableFuture<String> answer = new CompletableFuture<>();
         reactor.execute(() -> {
             AsyncMessenger messenger = new AsyncMessenger(

@@ -62,7 +62,7 @@ public final class MgrCaps {
     private static List<MonMgrCapGrant> parse(String text) {
         List<MonMgrCapGrant> grants = MonMgrCapGrant.parseAll(GrantParser.Dialect.MGR, text);
         String wrong = grants.stream()
-                .filter(grant -> grant.scope() == MonMgrCapGrant.Scope.PROFILE)
+                .filter(grant -> grant.scope() == MonMgrCapGrant.GrantTargetKind.PROFILE)
                 .map(MgrCaps::profileError)
                 .collect(Collectors.joining());
         if (!wrong.isEmpty()) {
@@ -86,7 +86,7 @@ public final class MgrCaps {
 
     /** Expands a profile into its grants. Returns a grant that is not a profile unchanged, as a list of one. */
     private static List<MonMgrCapGrant> expanded(MonMgrCapGrant grant) {
-        if (grant.scope() != MonMgrCapGrant.Scope.PROFILE) {
+        if (grant.scope() != MonMgrCapGrant.GrantTargetKind.PROFILE) {
             return List.of(grant);
         }
         return switch (grant.name()) {

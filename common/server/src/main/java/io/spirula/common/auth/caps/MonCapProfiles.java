@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 final class MonCapProfiles {
     private static final ArgumentConstraint ONE_INSTANCE =
-            new ArgumentConstraint.ValuePredicate(BlocklistAddress::isInstance);
+            new ArgumentConstraint.ValuePredicate(BlocklistAddressParser::isInstance);
     /** Matches the OSD capabilities that a key created with a {@code bootstrap-rbd} profile may have. */
     private static final ArgumentConstraint RBD_CAPS =
             new ArgumentConstraint.ValuePredicate(MonCapProfiles::hasOnlyRbdProfiles);
@@ -34,7 +34,7 @@ final class MonCapProfiles {
 
     /** Expands a profile into its grants. Returns a grant that is not a profile unchanged, as a list of one. */
     static List<MonMgrCapGrant> expanded(MonMgrCapGrant grant, EntityName holder) {
-        if (grant.scope() != MonMgrCapGrant.Scope.PROFILE) {
+        if (grant.scope() != MonMgrCapGrant.GrantTargetKind.PROFILE) {
             return List.of(grant);
         }
         String profile = grant.name();

@@ -77,7 +77,7 @@ public final class MonCaps {
         boolean limited = grants.stream().anyMatch(g -> !g.fileSystem().isEmpty());
         return grants.stream()
                 .filter(g -> !limited
-                        || g.scope() == MonMgrCapGrant.Scope.EVERYTHING
+                        || g.scope() == MonMgrCapGrant.GrantTargetKind.EVERYTHING
                         || g.name().matches("(fs|mds)( .*)?"));
     }
 
@@ -90,7 +90,7 @@ public final class MonCaps {
     /** Returns whether a permitted command may change a particular file system. Ceph: MonCap::fs_name_capable. */
     public boolean changesFileSystem(String name) {
         return aboutFileSystems()
-                .anyMatch(g -> g.scope() == MonMgrCapGrant.Scope.COMMAND
+                .anyMatch(g -> g.scope() == MonMgrCapGrant.GrantTargetKind.COMMAND
                         || g.permissions().write()
                                 && (g.fileSystem().isEmpty() || g.fileSystem().equals(name)));
     }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param fileSystem the only file system that the client may see, or empty
  */
 record MonMgrCapGrant(
-        Scope scope,
+        GrantTargetKind scope,
         String name,
         Map<String, ArgumentConstraint> arguments,
         RwxPermissions permissions,
         @Nullable NetworkRestriction network,
         String fileSystem) {
     /** The commands or services that a grant applies to. Only the manager has modules. */
-    enum Scope {
+    enum GrantTargetKind {
         EVERYTHING,
         SERVICE,
         MODULE,
@@ -34,15 +34,15 @@ record MonMgrCapGrant(
     }
 
     static MonMgrCapGrant everything(String letters) {
-        return new MonMgrCapGrant(Scope.EVERYTHING, "", Map.of(), RwxPermissions.of(letters), null, "");
+        return new MonMgrCapGrant(GrantTargetKind.EVERYTHING, "", Map.of(), RwxPermissions.of(letters), null, "");
     }
 
     static MonMgrCapGrant service(String name, String letters) {
-        return new MonMgrCapGrant(Scope.SERVICE, name, Map.of(), RwxPermissions.of(letters), null, "");
+        return new MonMgrCapGrant(GrantTargetKind.SERVICE, name, Map.of(), RwxPermissions.of(letters), null, "");
     }
 
     static MonMgrCapGrant module(String name, Map<String, ArgumentConstraint> arguments, String letters) {
-        return new MonMgrCapGrant(Scope.MODULE, name, arguments, RwxPermissions.of(letters), null, "");
+        return new MonMgrCapGrant(GrantTargetKind.MODULE, name, arguments, RwxPermissions.of(letters), null, "");
     }
 
     static MonMgrCapGrant command(String prefix) {
@@ -50,7 +50,7 @@ record MonMgrCapGrant(
     }
 
     static MonMgrCapGrant command(String prefix, Map<String, ArgumentConstraint> arguments) {
-        return new MonMgrCapGrant(Scope.COMMAND, prefix, arguments, RwxPermissions.NONE, null, "");
+        return new MonMgrCapGrant(GrantTargetKind.COMMAND, prefix, arguments, RwxPermissions.NONE, null, "");
     }
 
     /**
@@ -63,9 +63,9 @@ record MonMgrCapGrant(
         List<GrantParser.GrantSyntax<MonMgrCapGrant>> forms = List.of(
                 in -> readPlain(in, mgr),
                 in -> readProfile(in, mgr),
-                in -> readNamed(in, Scope.SERVICE, mgr),
-                in -> mgr ? readNamed(in, Scope.MODULE, mgr) : null,
-                in -> readNamed(in, Scope.COMMAND, mgr));
+                in -> readNamed(in, GrantTargetKind.SERVICE, mgr),
+                in -> mgr ? readNamed(in, GrantTargetKind.MODULE, mgr) : null,
+                in -> readNamed(in, GrantTargetKind.COMMAND, mgr));
         return GrantParser.parse(dialect, text, forms);
     }
 
@@ -77,7 +77,7 @@ record MonMgrCapGrant(
         NetworkRestriction network = NetworkRestriction.read(in);
         String fileSystem = mgr ? null : in.valueAfter(() -> in.introduces("fsname"), in::nameOfFileSystem);
         return new MonMgrCapGrant(
-                Scope.EVERYTHING, "", Map.of(), permissions, network, fileSystem == null ? "" : fileSystem);
+                GrantTargetKind.EVERYTHING, "", Map.of(), permissions, network, fileSystem == null ? "" : fileSystem);
     }
 
     private static @Nullable MonMgrCapGrant readProfile(CapsScanner in, boolean mgr) {
@@ -87,25 +87,26 @@ record MonMgrCapGrant(
             return null;
         }
         Map<String, ArgumentConstraint> arguments = mgr ? ArgumentConstraint.readAll(in, true) : Map.of();
-        return new MonMgrCapGrant(Scope.PROFILE, name, arguments, RwxPermissions.NONE, NetworkRestriction.read(in), "");
+        return new MonMgrCapGrant(
+                GrantTargetKind.PROFILE, name, arguments, RwxPermissions.NONE, NetworkRestriction.read(in), "");
     }
 
-    private static @Nullable MonMgrCapGrant readNamed(CapsScanner in, Scope scope, boolean mgr) {
+    private static @Nullable MonMgrCapGrant readNamed(CapsScanner in, GrantTargetKind scope, boolean mgr) {
         String name = in.literal("allow") && in.introduces(scope.word()) ? in.string() : null;
         if (name == null) {
             return null;
         }
         Map<String, ArgumentConstraint> arguments =
-                scope == Scope.SERVICE ? Map.of() : ArgumentConstraint.with(in, mgr);
+                scope == GrantTargetKind.SERVICE ? Map.of() : ArgumentConstraint.with(in, mgr);
         RwxPermissions permissions =
-                scope == Scope.COMMAND ? RwxPermissions.NONE : in.spaces() ? RwxPermissions.read(in) : null;
+                scope == GrantTargetKind.COMMAND ? RwxPermissions.NONE : in.spaces() ? RwxPermissions.read(in) : null;
         return permissions == null
                 ? null
                 : new MonMgrCapGrant(scope, name, arguments, permissions, NetworkRestriction.read(in), "");
     }
 
     boolean isEverything() {
-        return scope == Scope.EVERYTHING && permissions.any() && fileSystem.isEmpty();
+        return scope == GrantTargetKind.EVERYTHING && permissions.any() && fileSystem.isEmpty();
     }
 
     /**
@@ -120,7 +121,7 @@ record MonMgrCapGrant(
                 return true;
             }
             if (applies.test(grant)) {
-                granted = granted.with(grant.scope == Scope.COMMAND ? RwxPermissions.ALL : grant.permissions);
+                granted = granted.with(grant.scope == GrantTargetKind.COMMAND ? RwxPermissions.ALL : grant.permissions);
             }
             if (granted.covers(wanted)) {
                 return true;
@@ -132,8 +133,10 @@ record MonMgrCapGrant(
     /** Returns this grant as the monitors print it. */
     @Override
     public String toString() {
-        return "allow" + (scope == Scope.EVERYTHING ? "" : " " + scope.word() + " " + GrantParser.quoted(name))
-                + (arguments.isEmpty() || scope == Scope.PROFILE ? "" : " with") + ArgumentConstraint.print(arguments)
+        return "allow"
+                + (scope == GrantTargetKind.EVERYTHING ? "" : " " + scope.word() + " " + GrantParser.quoted(name))
+                + (arguments.isEmpty() || scope == GrantTargetKind.PROFILE ? "" : " with")
+                + ArgumentConstraint.print(arguments)
                 + (permissions.equals(RwxPermissions.NONE) ? "" : " " + permissions)
                 + NetworkRestriction.print(network);
     }

@@ -124,14 +124,14 @@ public final class OsdCaps {
      * @param namespace matches by prefix if it ends with {@code *}
      * @param prefix the prefix of the objects' names
      */
-    public record ObjectScope(String namespace, String prefix) {
-        public static final ObjectScope WHOLE = new ObjectScope("*", "");
+    public record NamespaceAndPrefix(String namespace, String prefix) {
+        public static final NamespaceAndPrefix WHOLE = new NamespaceAndPrefix("*", "");
 
-        public boolean contains(ObjectScope other) {
+        public boolean contains(NamespaceAndPrefix other) {
             return OsdCapMatch.matchesNamespace(namespace, other.namespace) && other.prefix.startsWith(prefix);
         }
 
-        public boolean overlaps(ObjectScope other) {
+        public boolean overlaps(NamespaceAndPrefix other) {
             return (OsdCapMatch.matchesNamespace(namespace, other.namespace)
                             || OsdCapMatch.matchesNamespace(other.namespace, namespace))
                     && (prefix.startsWith(other.prefix) || other.prefix.startsWith(prefix));
@@ -144,7 +144,7 @@ public final class OsdCaps {
      *
      * @param pool the pool's name, or null if the pool does not exist
      */
-    public List<ObjectScope> snapshotScopes(@Nullable String pool) {
+    public List<NamespaceAndPrefix> snapshotScopes(@Nullable String pool) {
         return scopesWithWriteAccess(
                 m -> m.isEverything() || !m.pool().isEmpty() && m.pool().equals(pool));
     }
@@ -153,7 +153,7 @@ public final class OsdCaps {
      * Returns the namespaces and object prefixes of a pool that a caps string could make writable, ignoring its
      * restrictions to networks and pool tags.
      */
-    public static List<ObjectScope> reachableScopes(String text, @Nullable String pool) {
+    public static List<NamespaceAndPrefix> reachableScopes(String text, @Nullable String pool) {
         return fromAnyAddress(text)
                 .scopesWithWriteAccess(m -> m.pool().isEmpty() || m.pool().equals(pool));
     }
@@ -173,18 +173,18 @@ public final class OsdCaps {
      * Returns the namespaces and object prefixes that the client may write in a pool with the given application
      * metadata.
      */
-    public List<ObjectScope> writableScopes(
+    public List<NamespaceAndPrefix> writableScopes(
             @Nullable String pool, Map<String, ? extends Map<String, String>> applications) {
         return scopesWithWriteAccess(m -> (m.pool().isEmpty() || m.pool().equals(pool))
                 && (m.tag() == null || m.tag().matches(applications)));
     }
 
-    private List<ObjectScope> scopesWithWriteAccess(Predicate<OsdCapMatch> applies) {
+    private List<NamespaceAndPrefix> scopesWithWriteAccess(Predicate<OsdCapMatch> applies) {
         return grants.stream()
                 .filter(g -> g.spec().permissions().write())
                 .map(OsdGrant::match)
                 .filter(applies)
-                .map(m -> new ObjectScope(Objects.requireNonNullElse(m.namespace(), "*"), m.prefix()))
+                .map(m -> new NamespaceAndPrefix(Objects.requireNonNullElse(m.namespace(), "*"), m.prefix()))
                 .distinct()
                 .toList();
     }

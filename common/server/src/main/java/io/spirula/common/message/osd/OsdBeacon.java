@@ -22,7 +22,7 @@ public record OsdBeacon(
         pgs = List.copyOf(pgs);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.list(pgs, (v, o) -> o.put(PgId.CODEC, v))
                 .u32(minLastEpochClean)
@@ -30,7 +30,7 @@ public record OsdBeacon(
                 .u32(reportIntervalSeconds);
     }
 
-    private static OsdBeacon decode(Payload.In in) {
+    private static OsdBeacon decode(Payload.PayloadDecoder in) {
         return new OsdBeacon(
                 PaxosServiceHeader.decode(in),
                 in.list(d -> d.get(PgId.CODEC)),

@@ -28,7 +28,7 @@ public record OsdBoot(
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.put(OsdSuperblock.CODEC, superblock)
                 .put(EntityAddrs.CODEC, heartbeatBackAddrs)
@@ -39,7 +39,7 @@ public record OsdBoot(
                 .u64(features);
     }
 
-    private static OsdBoot decode(Payload.In in) {
+    private static OsdBoot decode(Payload.PayloadDecoder in) {
         return new OsdBoot(
                 PaxosServiceHeader.decode(in),
                 in.get(OsdSuperblock.CODEC),

@@ -23,7 +23,7 @@ public record OsdFailure(
     public static final MessageType<OsdFailure> TYPE =
             new MessageType<>(72, "MOSDFailure", 4, 4, OsdFailure::encode, OsdFailure::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.put(Uuid.CODEC, fsid)
                 .u32(target)
@@ -33,7 +33,7 @@ public record OsdFailure(
                 .u32(failedForSeconds);
     }
 
-    private static OsdFailure decode(Payload.In in) {
+    private static OsdFailure decode(Payload.PayloadDecoder in) {
         return new OsdFailure(
                 PaxosServiceHeader.decode(in),
                 in.get(Uuid.CODEC),

@@ -11,14 +11,14 @@ public record OsdMarkMeDead(long version, Uuid fsid, int target, int epoch) impl
     public static final MessageType<OsdMarkMeDead> TYPE =
             new MessageType<>(123, "MOSDMarkMeDead", 1, 1, OsdMarkMeDead::encode, OsdMarkMeDead::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out)
                 .put(Uuid.CODEC, fsid)
                 .u32(target)
                 .u32(epoch);
     }
 
-    private static OsdMarkMeDead decode(Payload.In in) {
+    private static OsdMarkMeDead decode(Payload.PayloadDecoder in) {
         return new OsdMarkMeDead(PaxosServiceHeader.decode(in), in.get(Uuid.CODEC), in.i32(), in.i32());
     }
 }

@@ -23,7 +23,7 @@ public record OsdMarkMeDown(
     public static final MessageType<OsdMarkMeDown> TYPE =
             new MessageType<>(74, "MOSDMarkMeDown", 4, 3, OsdMarkMeDown::encode, OsdMarkMeDown::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.put(Uuid.CODEC, fsid)
                 .u32(target)
@@ -33,7 +33,7 @@ public record OsdMarkMeDown(
                 .bool(downAndDead);
     }
 
-    private static OsdMarkMeDown decode(Payload.In in) {
+    private static OsdMarkMeDown decode(Payload.PayloadDecoder in) {
         return new OsdMarkMeDown(
                 PaxosServiceHeader.decode(in),
                 in.get(Uuid.CODEC),

@@ -22,7 +22,7 @@ public record OsdPgReadyToMerge(
     public static final MessageType<OsdPgReadyToMerge> TYPE =
             new MessageType<>(122, "MOSDPGReadyToMerge", 1, 1, OsdPgReadyToMerge::encode, OsdPgReadyToMerge::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.put(PgId.CODEC, pg)
                 .put(EVersion.CODEC, sourceVersion)
@@ -32,7 +32,7 @@ public record OsdPgReadyToMerge(
                 .bool(ready);
     }
 
-    private static OsdPgReadyToMerge decode(Payload.In in) {
+    private static OsdPgReadyToMerge decode(Payload.PayloadDecoder in) {
         return new OsdPgReadyToMerge(
                 PaxosServiceHeader.decode(in),
                 in.get(PgId.CODEC),

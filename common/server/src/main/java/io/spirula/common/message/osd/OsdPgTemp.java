@@ -23,14 +23,14 @@ public record OsdPgTemp(long version, int epoch, Map<PgId, List<Integer>> pgTemp
         pgTemp = Collections.unmodifiableMap(new LinkedHashMap<>(pgTemp));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.u32(epoch)
                 .map(pgTemp, (k, o) -> o.put(PgId.CODEC, k), (v, o) -> o.list(v, (i, l) -> l.u32(i)))
                 .bool(forced);
     }
 
-    private static OsdPgTemp decode(Payload.In in) {
+    private static OsdPgTemp decode(Payload.PayloadDecoder in) {
         return new OsdPgTemp(
                 PaxosServiceHeader.decode(in),
                 in.i32(),

@@ -64,7 +64,7 @@ public record OsdPing(
     /** The heartbeat padding in bytes that upstream Ceph's OSDs use by default. */
     public static final int DEFAULT_PADDING = MIN_SIZE - SIZE_BEFORE_PADDING;
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid)
                 .u32(epoch)
                 .u8(op.code)
@@ -80,7 +80,7 @@ public record OsdPing(
         out.zeros(padding);
     }
 
-    private static OsdPing decode(Payload.In in) {
+    private static OsdPing decode(Payload.PayloadDecoder in) {
         Uuid fsid = in.get(Uuid.CODEC);
         int epoch = in.i32();
         Op op = Op.of(in.u8());

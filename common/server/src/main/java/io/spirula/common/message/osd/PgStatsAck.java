@@ -22,12 +22,12 @@ public record PgStatsAck(long tid, long version, Map<PgId, EVersion> pgStats) im
         pgStats = Collections.unmodifiableMap(new LinkedHashMap<>(pgStats));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out)
                 .map(pgStats, (k, o) -> o.put(PgId.CODEC, k), (v, o) -> o.put(EVersion.CODEC, v));
     }
 
-    private static PgStatsAck decode(Payload.In in) {
+    private static PgStatsAck decode(Payload.PayloadDecoder in) {
         return new PgStatsAck(
                 in.tid(), PaxosServiceHeader.decode(in), in.map(d -> d.get(PgId.CODEC), d -> d.get(EVersion.CODEC)));
     }

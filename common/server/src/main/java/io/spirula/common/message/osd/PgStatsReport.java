@@ -34,7 +34,7 @@ public record PgStatsReport(
         poolStats = Collections.unmodifiableMap(new LinkedHashMap<>(poolStats));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(version, out);
         out.put(Uuid.CODEC, fsid)
                 .put(OsdStat.CODEC, osdStat)
@@ -44,7 +44,7 @@ public record PgStatsReport(
                 .map(poolStats, (k, o) -> o.u64(k), (v, o) -> o.put(StoreStatfs.CODEC, v));
     }
 
-    private static PgStatsReport decode(Payload.In in) {
+    private static PgStatsReport decode(Payload.PayloadDecoder in) {
         long version = PaxosServiceHeader.decode(in);
         Uuid fsid = in.get(Uuid.CODEC);
         OsdStat osdStat = in.get(OsdStat.CODEC);

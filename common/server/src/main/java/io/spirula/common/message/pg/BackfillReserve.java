@@ -13,7 +13,7 @@ public record BackfillReserve(
     public static final MessageType<BackfillReserve> TYPE =
             new MessageType<>(99, "MBackfillReserve", 5, 4, BackfillReserve::encode, BackfillReserve::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(PgId.CODEC, pg.pg())
                 .u32(queryEpoch)
                 .u32(kind)
@@ -23,7 +23,7 @@ public record BackfillReserve(
                 .u64(shardBytes);
     }
 
-    private static BackfillReserve decode(Payload.In in) {
+    private static BackfillReserve decode(Payload.PayloadDecoder in) {
         PgId pgId = in.get(PgId.CODEC);
         int queryEpoch = in.i32();
         int kind = in.i32();

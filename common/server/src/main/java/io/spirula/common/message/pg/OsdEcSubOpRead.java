@@ -60,7 +60,7 @@ public record OsdEcSubOpRead(
 
     private record Range(long offset, long length, int flags) {}
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(ShardPgId.CODEC, pg).u32(epoch);
         out.struct(4, 4, body -> {
             body.put(PgShard.CODEC, from).u64(tid);
@@ -83,7 +83,7 @@ public record OsdEcSubOpRead(
         TraceInfo.encode(out);
     }
 
-    private static OsdEcSubOpRead decode(Payload.In in) {
+    private static OsdEcSubOpRead decode(Payload.PayloadDecoder in) {
         ShardPgId pg = in.get(ShardPgId.CODEC);
         int epoch = in.i32();
         Decoder read = new Decoder(in.structBytes());

@@ -56,7 +56,7 @@ public record OsdEcSubOpReadReply(
                 new TreeMap<>());
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(ShardPgId.CODEC, pg).u32(epoch);
         out.struct(1, 1, body -> {
             body.put(PgShard.CODEC, from).u64(tid);
@@ -78,7 +78,7 @@ public record OsdEcSubOpReadReply(
         out.data(data);
     }
 
-    private static OsdEcSubOpReadReply decode(Payload.In in) {
+    private static OsdEcSubOpReadReply decode(Payload.PayloadDecoder in) {
         ShardPgId pg = in.get(ShardPgId.CODEC);
         int epoch = in.i32();
         Decoder reply = new Decoder(in.structBytes());

@@ -22,11 +22,11 @@ public record OsdForceRecovery(Uuid fsid, List<ShardPgId> pgs, int options) impl
         pgs = List.copyOf(pgs);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid).list(pgs, (v, o) -> o.put(ShardPgId.CODEC, v)).u8(options);
     }
 
-    private static OsdForceRecovery decode(Payload.In in) {
+    private static OsdForceRecovery decode(Payload.PayloadDecoder in) {
         return new OsdForceRecovery(in.get(Uuid.CODEC), in.list(d -> d.get(ShardPgId.CODEC)), in.u8());
     }
 }

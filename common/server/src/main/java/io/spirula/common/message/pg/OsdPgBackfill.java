@@ -21,7 +21,7 @@ public record OsdPgBackfill(int op, int epoch, int queryEpoch, ShardPgId pg, Obj
     public static final MessageType<OsdPgBackfill> TYPE =
             new MessageType<>(95, "MOSDPGBackfill", 3, 3, OsdPgBackfill::encode, OsdPgBackfill::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(op)
                 .u32(epoch)
                 .u32(queryEpoch)
@@ -32,7 +32,7 @@ public record OsdPgBackfill(int op, int epoch, int queryEpoch, ShardPgId pg, Obj
                 .u8(pg.shard());
     }
 
-    private static OsdPgBackfill decode(Payload.In in) {
+    private static OsdPgBackfill decode(Payload.PayloadDecoder in) {
         int op = in.i32();
         int epoch = in.i32();
         int queryEpoch = in.i32();

@@ -19,13 +19,13 @@ public record OsdPgBackfillRemove(ShardPgId pg, int epoch, Map<ObjectId, EVersio
         objects = Collections.unmodifiableMap(new LinkedHashMap<>(objects));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(ShardPgId.CODEC, pg)
                 .u32(epoch)
                 .map(objects, (k, o) -> o.put(ObjectId.CODEC, k), (v, o) -> o.put(EVersion.CODEC, v));
     }
 
-    private static OsdPgBackfillRemove decode(Payload.In in) {
+    private static OsdPgBackfillRemove decode(Payload.PayloadDecoder in) {
         return new OsdPgBackfillRemove(
                 in.get(ShardPgId.CODEC), in.i32(), in.map(d -> d.get(ObjectId.CODEC), d -> d.get(EVersion.CODEC)));
     }

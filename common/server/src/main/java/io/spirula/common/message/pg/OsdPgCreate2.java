@@ -30,7 +30,7 @@ public record OsdPgCreate2(int epoch, Map<ShardPgId, CreationStamp> pgs, Map<Sha
         pasts = SortedCollections.copy(pasts);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(epoch)
                 .map(
                         pgs,
@@ -42,7 +42,7 @@ public record OsdPgCreate2(int epoch, Map<ShardPgId, CreationStamp> pgs, Map<Sha
                         (p, o) -> o.put(PgHistory.CODEC, p.history).put(PastIntervals.CODEC, p.intervals));
     }
 
-    private static OsdPgCreate2 decode(Payload.In in) {
+    private static OsdPgCreate2 decode(Payload.PayloadDecoder in) {
         return new OsdPgCreate2(
                 in.i32(),
                 in.map(d -> d.get(ShardPgId.CODEC), d -> new CreationStamp(d.i32(), d.time())),

@@ -23,7 +23,7 @@ public record OsdPgInfo2(
     public static final MessageType<OsdPgInfo2> TYPE =
             new MessageType<>(132, "MOSDPGInfo2", 1, 1, OsdPgInfo2::encode, OsdPgInfo2::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(ShardPgId.CODEC, pg).u32(epochSent).u32(minEpoch).put(PgInfo.CODEC, info);
         out.bool(lease != null);
         if (lease != null) {
@@ -35,7 +35,7 @@ public record OsdPgInfo2(
         }
     }
 
-    private static OsdPgInfo2 decode(Payload.In in) {
+    private static OsdPgInfo2 decode(Payload.PayloadDecoder in) {
         return new OsdPgInfo2(
                 in.get(ShardPgId.CODEC),
                 in.i32(),

@@ -28,7 +28,7 @@ public record OsdPgLog(
     public static final MessageType<OsdPgLog> TYPE =
             new MessageType<>(83, "MOSDPGLog", 6, 5, OsdPgLog::encode, OsdPgLog::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(epoch)
                 .put(PgInfo.CODEC, info)
                 .put(PgLogSlice.CODEC, log)
@@ -43,7 +43,7 @@ public record OsdPgLog(
         }
     }
 
-    private static OsdPgLog decode(Payload.In in) {
+    private static OsdPgLog decode(Payload.PayloadDecoder in) {
         return new OsdPgLog(
                 in.i32(),
                 in.get(PgInfo.CODEC),

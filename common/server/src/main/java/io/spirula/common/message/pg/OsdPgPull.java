@@ -24,7 +24,7 @@ public record OsdPgPull(
         pulls = List.copyOf(pulls);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(PgId.CODEC, pg.pg())
                 .u32(epoch)
                 .list(pulls, (v, o) -> o.put(PullOp.CODEC, v))
@@ -34,7 +34,7 @@ public record OsdPgPull(
                 .u32(minEpoch);
     }
 
-    private static OsdPgPull decode(Payload.In in) {
+    private static OsdPgPull decode(Payload.PayloadDecoder in) {
         PgId pgId = in.get(PgId.CODEC);
         int epoch = in.i32();
         List<PullOp> pulls = in.list(d -> d.get(PullOp.CODEC));

@@ -44,7 +44,7 @@ public record OsdPgPush(
         pushes = List.copyOf(pushes);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.data(ScatteredBytes.join(
                 pushes.stream().filter(OsdPgPush::isLarge).map(PushOp::data).toList()));
         out.put(PgId.CODEC, pg.pg())
@@ -83,7 +83,7 @@ public record OsdPgPush(
         return complete;
     }
 
-    private static OsdPgPush decode(Payload.In in) {
+    private static OsdPgPush decode(Payload.PayloadDecoder in) {
         PgId pgId = in.get(PgId.CODEC);
         int epoch = in.i32();
         List<PushOp> pushes = withData(in.list(d -> d.get(PushOp.CODEC)), in.data());

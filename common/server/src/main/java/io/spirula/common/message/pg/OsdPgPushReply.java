@@ -18,7 +18,7 @@ public record OsdPgPushReply(ShardPgId pg, int epoch, List<PushReplyOp> replies,
         replies = List.copyOf(replies);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(PgId.CODEC, pg.pg())
                 .u32(epoch)
                 .list(replies, (v, o) -> o.put(PushReplyOp.CODEC, v))
@@ -28,7 +28,7 @@ public record OsdPgPushReply(ShardPgId pg, int epoch, List<PushReplyOp> replies,
                 .u32(minEpoch);
     }
 
-    private static OsdPgPushReply decode(Payload.In in) {
+    private static OsdPgPushReply decode(Payload.PayloadDecoder in) {
         PgId pgId = in.get(PgId.CODEC);
         int epoch = in.i32();
         List<PushReplyOp> replies = in.list(d -> d.get(PushReplyOp.CODEC));

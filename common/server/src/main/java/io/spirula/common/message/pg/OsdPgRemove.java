@@ -15,11 +15,11 @@ public record OsdPgRemove(int epoch, List<ShardPgId> pgs) implements Message {
         pgs = List.copyOf(pgs);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(epoch).list(pgs, (v, o) -> o.put(ShardPgId.CODEC, v));
     }
 
-    private static OsdPgRemove decode(Payload.In in) {
+    private static OsdPgRemove decode(Payload.PayloadDecoder in) {
         return new OsdPgRemove(in.i32(), in.list(d -> d.get(ShardPgId.CODEC)));
     }
 }

@@ -24,7 +24,7 @@ public record OsdPgScan(
     public static final MessageType<OsdPgScan> TYPE =
             new MessageType<>(94, "MOSDPGScan", 2, 2, OsdPgScan::encode, OsdPgScan::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(op)
                 .u32(epoch)
                 .u32(queryEpoch)
@@ -36,7 +36,7 @@ public record OsdPgScan(
         out.data(objects);
     }
 
-    private static OsdPgScan decode(Payload.In in) {
+    private static OsdPgScan decode(Payload.PayloadDecoder in) {
         int op = in.i32();
         int epoch = in.i32();
         int queryEpoch = in.i32();

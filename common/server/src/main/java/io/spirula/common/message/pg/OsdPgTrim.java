@@ -12,11 +12,11 @@ public record OsdPgTrim(int epoch, ShardPgId pg, EVersion trimTo) implements Mes
     public static final MessageType<OsdPgTrim> TYPE =
             new MessageType<>(86, "MOSDPGTrim", 2, 2, OsdPgTrim::encode, OsdPgTrim::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(epoch).put(PgId.CODEC, pg.pg()).put(EVersion.CODEC, trimTo).u8(pg.shard());
     }
 
-    private static OsdPgTrim decode(Payload.In in) {
+    private static OsdPgTrim decode(Payload.PayloadDecoder in) {
         int epoch = in.i32();
         PgId pgId = in.get(PgId.CODEC);
         EVersion trimTo = in.get(EVersion.CODEC);

@@ -29,7 +29,7 @@ public record OsdPgUpdateLogMissing(
         entries = List.copyOf(entries);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(epoch)
                 .put(ShardPgId.CODEC, pg)
                 .u8(from)
@@ -40,7 +40,7 @@ public record OsdPgUpdateLogMissing(
                 .put(EVersion.CODEC, rollForwardTo);
     }
 
-    private static OsdPgUpdateLogMissing decode(Payload.In in) {
+    private static OsdPgUpdateLogMissing decode(Payload.PayloadDecoder in) {
         return new OsdPgUpdateLogMissing(
                 in.i32(),
                 in.get(ShardPgId.CODEC),

@@ -18,7 +18,7 @@ public record OsdPgUpdateLogMissingReply(
             OsdPgUpdateLogMissingReply::encode,
             OsdPgUpdateLogMissingReply::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(epoch)
                 .put(ShardPgId.CODEC, pg)
                 .u8(from)
@@ -27,7 +27,7 @@ public record OsdPgUpdateLogMissingReply(
                 .put(EVersion.CODEC, lastCompleteOndisk);
     }
 
-    private static OsdPgUpdateLogMissingReply decode(Payload.In in) {
+    private static OsdPgUpdateLogMissingReply decode(Payload.PayloadDecoder in) {
         return new OsdPgUpdateLogMissingReply(
                 in.i32(), in.get(ShardPgId.CODEC), (byte) in.u8(), in.u64(), in.i32(), in.get(EVersion.CODEC));
     }

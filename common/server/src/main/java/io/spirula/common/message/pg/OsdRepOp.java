@@ -48,7 +48,7 @@ public record OsdRepOp(
     public static final Bytes NO_STATS =
             new Encoder(6).struct(1, 1, out -> {}).toBytes().compact();
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(epoch).u32(minEpoch);
         TraceInfo.encode(out);
         out.put(ReqId.CODEC, reqId)
@@ -70,7 +70,7 @@ public record OsdRepOp(
         out.data(transaction);
     }
 
-    private static OsdRepOp decode(Payload.In in) {
+    private static OsdRepOp decode(Payload.PayloadDecoder in) {
         int epoch = in.i32();
         int minEpoch = in.i32();
         TraceInfo.decode(in);

@@ -53,7 +53,7 @@ public record OsdRepOpReply(
                 tid, epoch, minEpoch, reqId, pg, ackType, result, lastCompleteOndisk, from, List.copyOf(replies));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         encodeFields(out);
         if (!further.isEmpty()) {
             Encoder data = new Encoder(128 * further.size());
@@ -73,7 +73,7 @@ public record OsdRepOpReply(
                 .put(PgShard.CODEC, from);
     }
 
-    private static OsdRepOpReply decode(Payload.In in) {
+    private static OsdRepOpReply decode(Payload.PayloadDecoder in) {
         OsdRepOpReply first = decodeFields(in.tid(), in);
         return in.data().isEmpty() ? first : first.with(new Decoder(in.data()).list(d -> decodeFields(d.u64(), d)));
     }

@@ -26,7 +26,7 @@ public record OsdRepScrub(
     public static final MessageType<OsdRepScrub> TYPE =
             new MessageType<>(93, "MOSDRepScrub", 9, 6, OsdRepScrub::encode, OsdRepScrub::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(PgId.CODEC, pg.pg())
                 .put(EVersion.CODEC, scrubFrom)
                 .put(EVersion.CODEC, scrubTo)
@@ -43,7 +43,7 @@ public record OsdRepScrub(
                 .bool(highPriority);
     }
 
-    private static OsdRepScrub decode(Payload.In in) {
+    private static OsdRepScrub decode(Payload.PayloadDecoder in) {
         PgId pgId = in.get(PgId.CODEC);
         EVersion scrubFrom = in.get(EVersion.CODEC);
         EVersion scrubTo = in.get(EVersion.CODEC);

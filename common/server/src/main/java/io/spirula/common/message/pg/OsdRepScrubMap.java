@@ -13,12 +13,12 @@ public record OsdRepScrubMap(ShardPgId pg, int epoch, PgShard from, boolean pree
     public static final MessageType<OsdRepScrubMap> TYPE =
             new MessageType<>(117, "MOSDRepScrubMap", 2, 1, OsdRepScrubMap::encode, OsdRepScrubMap::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(ShardPgId.CODEC, pg).u32(epoch).put(PgShard.CODEC, from).bool(preempted);
         out.data(scrubMap);
     }
 
-    private static OsdRepScrubMap decode(Payload.In in) {
+    private static OsdRepScrubMap decode(Payload.PayloadDecoder in) {
         return new OsdRepScrubMap(in.get(ShardPgId.CODEC), in.i32(), in.get(PgShard.CODEC), in.bool(), in.data());
     }
 }

@@ -16,7 +16,7 @@ public record OsdScrub2(Uuid fsid, int epoch, List<ShardPgId> pgs, boolean repai
         pgs = List.copyOf(pgs);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid)
                 .u32(epoch)
                 .list(pgs, (v, o) -> o.put(ShardPgId.CODEC, v))
@@ -24,7 +24,7 @@ public record OsdScrub2(Uuid fsid, int epoch, List<ShardPgId> pgs, boolean repai
                 .bool(deep);
     }
 
-    private static OsdScrub2 decode(Payload.In in) {
+    private static OsdScrub2 decode(Payload.PayloadDecoder in) {
         return new OsdScrub2(in.get(Uuid.CODEC), in.i32(), in.list(d -> d.get(ShardPgId.CODEC)), in.bool(), in.bool());
     }
 }

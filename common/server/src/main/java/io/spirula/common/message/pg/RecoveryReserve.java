@@ -11,11 +11,11 @@ public record RecoveryReserve(ShardPgId pg, int queryEpoch, int kind, int reserv
     public static final MessageType<RecoveryReserve> TYPE =
             new MessageType<>(150, "MRecoveryReserve", 3, 2, RecoveryReserve::encode, RecoveryReserve::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(PgId.CODEC, pg.pg()).u32(queryEpoch).u32(kind).u8(pg.shard()).u32(reservationPriority);
     }
 
-    private static RecoveryReserve decode(Payload.In in) {
+    private static RecoveryReserve decode(Payload.PayloadDecoder in) {
         PgId pgId = in.get(PgId.CODEC);
         int queryEpoch = in.i32();
         int kind = in.i32();

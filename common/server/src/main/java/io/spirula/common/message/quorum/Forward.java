@@ -33,7 +33,7 @@ public record Forward(
     public static final MessageType<Forward> TYPE =
             new MessageType<>(46, "MForward", 4, 4, Forward::encode, Forward::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u64(routeTid)
                 .u32(epoch)
                 .put(EntityId.CODEC, client)
@@ -46,7 +46,7 @@ public record Forward(
                 .put(ForwardedMessage.CODEC, message);
     }
 
-    private static Forward decode(Payload.In in) {
+    private static Forward decode(Payload.PayloadDecoder in) {
         return new Forward(
                 in.u64(),
                 in.i32(),

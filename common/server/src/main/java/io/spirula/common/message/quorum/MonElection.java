@@ -40,7 +40,7 @@ public record MonElection(
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid)
                 .u32(op)
                 .u32(epoch)
@@ -57,7 +57,7 @@ public record MonElection(
                 .u8(strategy);
     }
 
-    private static MonElection decode(Payload.In in) {
+    private static MonElection decode(Payload.PayloadDecoder in) {
         return new MonElection(
                 in.get(Uuid.CODEC),
                 in.i32(),

@@ -10,11 +10,11 @@ public record MonGlobalId(long lastId) implements Message {
     public static final MessageType<MonGlobalId> TYPE =
             new MessageType<>(60, "MMonGlobalID", 1, 1, MonGlobalId::encode, MonGlobalId::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(0, out).u64(lastId);
     }
 
-    private static MonGlobalId decode(Payload.In in) {
+    private static MonGlobalId decode(Payload.PayloadDecoder in) {
         PaxosServiceHeader.decode(in);
         return new MonGlobalId(in.u64());
     }

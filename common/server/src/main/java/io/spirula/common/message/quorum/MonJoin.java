@@ -12,7 +12,7 @@ public record MonJoin(Uuid fsid, String name, EntityAddrs addrs) implements Mess
     public static final MessageType<MonJoin> TYPE =
             new MessageType<>(68, "MMonJoin", 3, 2, MonJoin::encode, MonJoin::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         PaxosServiceHeader.encode(0, out)
                 .put(Uuid.CODEC, fsid)
                 .string(name)
@@ -21,7 +21,7 @@ public record MonJoin(Uuid fsid, String name, EntityAddrs addrs) implements Mess
                 .u32(0);
     }
 
-    private static MonJoin decode(Payload.In in) {
+    private static MonJoin decode(Payload.PayloadDecoder in) {
         PaxosServiceHeader.decode(in);
         return new MonJoin(in.get(Uuid.CODEC), in.string(), in.get(EntityAddrs.CODEC));
     }

@@ -67,7 +67,7 @@ public record MonPaxos(
                 newFeatureMap);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(epoch)
                 .u32(op)
                 .u64(firstCommitted)
@@ -83,7 +83,7 @@ public record MonPaxos(
                 .bytes(featureMap);
     }
 
-    private static MonPaxos decode(Payload.In in) {
+    private static MonPaxos decode(Payload.PayloadDecoder in) {
         return new MonPaxos(
                 in.i32(),
                 in.i32(),

@@ -34,12 +34,12 @@ public record MonPing(Op op, Instant stamp, Bytes scores, int padding) implement
     public static final MessageType<MonPing> TYPE =
             new MessageType<>(140, "MMonPing", 1, 1, MonPing::encode, MonPing::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u8(op.code).time(stamp).bytes(scores);
         out.u32(padding).zeros(padding);
     }
 
-    private static MonPing decode(Payload.In in) {
+    private static MonPing decode(Payload.PayloadDecoder in) {
         Op op = Op.of(in.u8());
         Instant stamp = in.time();
         Bytes scores = in.bytes();

@@ -34,7 +34,7 @@ public record MonProbe(
         quorum = List.copyOf(quorum);
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.put(Uuid.CODEC, fsid)
                 .u32(op)
                 .string(name)
@@ -48,7 +48,7 @@ public record MonProbe(
                 .u32(leader);
     }
 
-    private static MonProbe decode(Payload.In in) {
+    private static MonProbe decode(Payload.PayloadDecoder in) {
         return new MonProbe(
                 in.get(Uuid.CODEC),
                 in.i32(),

@@ -33,7 +33,7 @@ public record MonSync(
     public static final MessageType<MonSync> TYPE =
             new MessageType<>(69, "MMonSync", 2, 2, MonSync::encode, MonSync::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(op)
                 .u64(cookie)
                 .u64(lastCommitted)
@@ -44,7 +44,7 @@ public record MonSync(
                 .put(EntityAddr.CODEC, replyAddr);
     }
 
-    private static MonSync decode(Payload.In in) {
+    private static MonSync decode(Payload.PayloadDecoder in) {
         return new MonSync(
                 in.i32(),
                 in.u64(),

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 public record Route(long routeTid, @Nullable Payload message, int sendOsdMapFirst) implements Message {
     public static final MessageType<Route> TYPE = new MessageType<>(47, "MRoute", 3, 3, Route::encode, Route::decode);
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u64(routeTid).u32(sendOsdMapFirst).bool(message != null);
         if (message != null) {
             out.put(ForwardedMessage.CODEC, message);
         }
     }
 
-    private static Route decode(Payload.In in) {
+    private static Route decode(Payload.PayloadDecoder in) {
         long routeTid = in.u64();
         int sendOsdMapFirst = in.i32();
         return new Route(routeTid, in.bool() ? in.get(ForwardedMessage.CODEC) : null, sendOsdMapFirst);

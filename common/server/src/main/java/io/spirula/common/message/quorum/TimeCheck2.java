@@ -30,7 +30,7 @@ public record TimeCheck2(
         latencies = Collections.unmodifiableMap(new LinkedHashMap<>(latencies));
     }
 
-    private void encode(Payload.Out out) {
+    private void encode(Payload.PayloadEncoder out) {
         out.u32(op)
                 .u64(epoch)
                 .u64(round)
@@ -39,7 +39,7 @@ public record TimeCheck2(
                 .map(latencies, (k, o) -> o.u32(k), (v, o) -> o.f64(v));
     }
 
-    private static TimeCheck2 decode(Payload.In in) {
+    private static TimeCheck2 decode(Payload.PayloadDecoder in) {
         return new TimeCheck2(
                 in.i32(),
                 in.u64(),

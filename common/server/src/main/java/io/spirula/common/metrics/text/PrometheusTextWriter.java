@@ -84,7 +84,7 @@ public final class PrometheusTextWriter {
                     family(name, MetricType.COUNTER, reading.text()).sample(labels, c.value());
                 case PerfCounterSample.Gauge g ->
                     family(name, MetricType.GAUGE, reading.text()).sample(labels, g.value());
-                case PerfCounterSample.Mean m ->
+                case PerfCounterSample.SumAndCount m ->
                     family(name, MetricType.SUMMARY, reading.text())
                             .line("_sum", labels, Long.toString(m.sum()))
                             .line("_count", labels, Long.toString(m.count()));

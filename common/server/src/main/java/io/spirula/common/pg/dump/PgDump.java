@@ -2,16 +2,16 @@ package io.spirula.common.pg.dump;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.format.TimeFormats;
+import io.spirula.common.pg.LastScrubStamps;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
-import io.spirula.common.pg.PgScrubTrimStats;
+import io.spirula.common.pg.PgScrubAndSnapTrimStats;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
-import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
@@ -77,7 +77,7 @@ public final class PgDump {
     /** Returns the statistics of a placement group. Ceph: pg_stat_t::dump. */
     public static Json stats(PgStats s) {
         PgStats.StateTimestamps st = s.stamps();
-        PgScrubTrimStats activity = s.activity();
+        PgScrubAndSnapTrimStats activity = s.activity();
         Json json = Json.object()
                 .put("version", s.version().toString())
                 .put("reported_seq", s.reportedSequence())
@@ -129,7 +129,7 @@ public final class PgDump {
                 .put("purged_snaps", snaps(s.purgedSnaps()));
     }
 
-    private static String schedule(PgScrubTrimStats.NextScrub next) {
+    private static String schedule(PgScrubAndSnapTrimStats.NextScrub next) {
         String kind = next.deep() ? "deep scrub" : "scrub";
         return switch (next.status()) {
             case UNKNOWN -> "--";
@@ -148,7 +148,7 @@ public final class PgDump {
                         .put("length", Long.toHexString(e.getValue())));
     }
 
-    private static Json scrub(Json json, ScrubHistory s) {
+    private static Json scrub(Json json, LastScrubStamps s) {
         return json.put("last_scrub", s.lastScrub().toString())
                 .put("last_scrub_stamp", TimeFormats.local(s.lastScrubStamp()))
                 .put("last_deep_scrub", s.lastDeepScrub().toString())

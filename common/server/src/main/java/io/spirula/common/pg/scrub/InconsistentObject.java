@@ -95,7 +95,13 @@ public record InconsistentObject(
                 Integer omapDigest = digest(b);
                 Integer digest = digest(b);
                 ScrubObject found = new ScrubObject(
-                        size, false, attributes, digest, omapDigest, ScrubObject.Errors.NONE, ScrubObject.Omap.NONE);
+                        size,
+                        false,
+                        attributes,
+                        digest,
+                        omapDigest,
+                        ScrubObject.LocalScrubErrors.NONE,
+                        ScrubObject.OmapSizeStats.NONE);
                 return new Shard(errors, primary, found, b.bool());
             });
         }

@@ -21,22 +21,22 @@ public record ScrubObject(
         SortedMap<Bytes, Bytes> attributes,
         @Nullable Integer digest,
         @Nullable Integer omapDigest,
-        Errors errors,
-        Omap omap) {
+        LocalScrubErrors errors,
+        OmapSizeStats omap) {
     /**
      * The errors that an OSD found locally while scrubbing its replica of an object, before any comparison with other
      * replicas.
      */
-    public record Errors(boolean read, boolean stat, boolean ecHashMismatch, boolean ecSizeMismatch) {
-        public static final Errors NONE = new Errors(false, false, false, false);
+    public record LocalScrubErrors(boolean read, boolean stat, boolean ecHashMismatch, boolean ecSizeMismatch) {
+        public static final LocalScrubErrors NONE = new LocalScrubErrors(false, false, false, false);
     }
 
     /**
      * The omap size of a scrubbed object. {@code largeKeys} and {@code largeBytes} are set only if it is a large omap
      * object.
      */
-    public record Omap(boolean large, long largeKeys, long largeBytes, long bytes, long keys) {
-        public static final Omap NONE = new Omap(false, 0, 0, 0, 0);
+    public record OmapSizeStats(boolean large, long largeKeys, long largeBytes, long bytes, long keys) {
+        public static final OmapSizeStats NONE = new OmapSizeStats(false, 0, 0, 0, 0);
     }
 
     public static final Codec<ScrubObject> CODEC = Codec.struct(10, 7, ScrubObject::encode, ScrubObject::decode);
@@ -84,10 +84,11 @@ public record ScrubObject(
         Integer omapDigest = digest(in);
         in.bool();
         boolean stat = in.bool();
-        Errors errors = new Errors(in.bool(), stat, in.bool(), in.bool());
-        Omap omap = version >= 9
-                ? new Omap(in.bool(), in.u64(), in.u64(), version >= 10 ? in.u64() : 0, version >= 10 ? in.u64() : 0)
-                : Omap.NONE;
+        LocalScrubErrors errors = new LocalScrubErrors(in.bool(), stat, in.bool(), in.bool());
+        OmapSizeStats omap = version >= 9
+                ? new OmapSizeStats(
+                        in.bool(), in.u64(), in.u64(), version >= 10 ? in.u64() : 0, version >= 10 ? in.u64() : 0)
+                : OmapSizeStats.NONE;
         return new ScrubObject(size, negative, attributes, digest, omapDigest, errors, omap);
     }
 }

@@ -111,12 +111,13 @@ class OsdCapsTest {
 
     @Test
     void whoWritesAWholePoolManagesItsSnapshots() {
-        assertThat(OsdCaps.of("allow rw pool=a", null).snapshotScopes("a")).containsExactly(OsdCaps.ObjectScope.WHOLE);
+        assertThat(OsdCaps.of("allow rw pool=a", null).snapshotScopes("a"))
+                .containsExactly(OsdCaps.NamespaceAndPrefix.WHOLE);
         assertThat(OsdCaps.of("allow rw pool=a", null).snapshotScopes("b")).isEmpty();
         assertThat(OsdCaps.of("allow rw pool=a", null).snapshotScopes(null)).isEmpty();
-        assertThat(OsdCaps.of("allow rw", null).snapshotScopes(null)).containsExactly(OsdCaps.ObjectScope.WHOLE);
+        assertThat(OsdCaps.of("allow rw", null).snapshotScopes(null)).containsExactly(OsdCaps.NamespaceAndPrefix.WHOLE);
         assertThat(OsdCaps.of("profile rbd pool=a", null).snapshotScopes("a"))
-                .containsExactly(OsdCaps.ObjectScope.WHOLE);
+                .containsExactly(OsdCaps.NamespaceAndPrefix.WHOLE);
         assertThat(OsdCaps.of("allow r", null).snapshotScopes("a")).isEmpty();
         assertThat(OsdCaps.of("allow rw network 10.0.0.0/8", null).snapshotScopes("a"))
                 .isEmpty();

@@ -44,7 +44,7 @@ class ImageRemovalTest {
 
     private InProcessCluster cluster;
     private Rados rados;
-    private RbdPool pool;
+    private RbdPoolNamespace pool;
 
     @BeforeAll
     void start() {
@@ -63,7 +63,7 @@ class ImageRemovalTest {
     @BeforeEach
     void enterNamespace(TestInfo test) {
         Bytes namespace = Bytes.of(test.getTestMethod().orElseThrow().getName());
-        pool = new RbdPool(rados, rados.ioCtx("images").withNamespace(namespace), new Semaphore(4));
+        pool = new RbdPoolNamespace(rados, rados.ioCtx("images").withNamespace(namespace), new Semaphore(4));
     }
 
     @Test
@@ -351,7 +351,10 @@ class ImageRemovalTest {
     private void name(RbdImage image, String name) {
         pool.io().writeFull("rbd_id." + name, new byte[0]);
         pool.change("rbd_id." + name, "set_id", in -> in.string(image.id()));
-        pool.change(RbdPool.DIRECTORY, "dir_add_image", in -> in.string(name).string(image.id()));
+        pool.change(
+                RbdPoolNamespace.DIRECTORY,
+                "dir_add_image",
+                in -> in.string(name).string(image.id()));
     }
 
     private long snapshot(RbdImage image) {
@@ -360,7 +363,7 @@ class ImageRemovalTest {
         if (image.has(RbdImage.OBJECT_MAP)) {
             String head = image.objectMap(RbdImage.HEAD);
             pool.io().writeFull(image.objectMap(id), pool.io().read(head));
-            pool.change(head, "object_map_snap_add", RbdPool.NO_INPUT);
+            pool.change(head, "object_map_snap_add", RbdPoolNamespace.NO_INPUT);
         }
         return id;
     }
@@ -385,11 +388,14 @@ class ImageRemovalTest {
         TrashEntry entry = new TrashEntry(source, name, NOW, keptUntil, state);
         pool.change(TrashEntry.OBJECT, "trash_add", in -> entry.encode(in.string(image.id())));
         pool.remove("rbd_id." + name);
-        pool.change(RbdPool.DIRECTORY, "dir_remove_image", in -> in.string(name).string(image.id()));
+        pool.change(
+                RbdPoolNamespace.DIRECTORY,
+                "dir_remove_image",
+                in -> in.string(name).string(image.id()));
     }
 
     private Bytes loadMap(RbdImage image) {
-        return pool.query(image.objectMap(RbdImage.HEAD), "object_map_load", RbdPool.NO_INPUT)
+        return pool.query(image.objectMap(RbdImage.HEAD), "object_map_load", RbdPoolNamespace.NO_INPUT)
                 .rest();
     }
 

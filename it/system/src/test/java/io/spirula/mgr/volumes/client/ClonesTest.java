@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.auth.AuthSettings;
-import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
+import io.spirula.common.command.CommandHandlerResult;
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Outcome;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.GlobalConf;
@@ -125,7 +125,7 @@ class ClonesTest {
     private void startDaemon(Config own) {
         var random = new Random(1);
         reactor = NettyReactor.start("mds");
-        var env = new MdsDaemon.Env(
+        var env = new MdsDaemon.MdsDependencies(
                 own,
                 Long.MAX_VALUE,
                 reactor,
@@ -479,8 +479,9 @@ class ClonesTest {
     }
 
     private void tell(String prefix) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        CommandCall call = CommandCall.parse(List.of(json(prefix)), Bytes.EMPTY, CommandCall.Caller.NOBODY);
+        CompletableFuture<CommandHandlerResult> outcome = new CompletableFuture<>();
+        CommandInvocation call =
+                CommandInvocation.parse(List.of(json(prefix)), Bytes.EMPTY, CommandInvocation.Caller.NOBODY);
         reactor.execute(() -> daemon.commandTable().run(call, outcome::complete));
         assertThat(await(outcome).result()).isZero();
     }
@@ -570,8 +571,8 @@ class ClonesTest {
 
     private String run(Json withoutGroup) {
         Json command = withoutGroup.put("group_name", group);
-        CommandCall call =
-                CommandCall.parse(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, CommandCall.Caller.NOBODY);
+        CommandInvocation call = CommandInvocation.parse(
+                List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, CommandInvocation.Caller.NOBODY);
         return await(manager.run(volume, call)).output().utf8();
     }
 

@@ -1,0 +1,16 @@
+package io.spirula.common.encoding;
+
+/**
+ * The content of {@link Bytes} that is not in one heap array, but off-heap or scattered. It is copied to an array on
+ * demand.
+ */
+abstract sealed class OffHeapOrScatteredBytes permits PooledBuffer, ScatteredBytes {
+    /** Returns the content in one array, which is the same for each call. */
+    abstract byte[] toArray();
+
+    /**
+     * Adds {@code count}, which may be negative, to the reference count of each {@linkplain PooledBuffer pooled buffer}
+     * that backs this content.
+     */
+    abstract void addUsers(int count);
+}

@@ -1,0 +1,258 @@
+package io.spirula.common.daemon;
+
+import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.msgr.netty.NettyReactor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a daemon's program and determines its exit code: 0 for an orderly end, 1 with a one-line message for errors that
+ * the user can correct. If an internal invariant is violated, the process ends immediately with 134, like an abort.
+ */
+public final class DaemonMainRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(DaemonMainRunner.class);
+    private static final long STOP_SECONDS = 10;
+    private static final int ABORTED = 134;
+    private static final int CAUSES_MAX = 16;
+
+    /** The program's main method, which returns the exit code. */
+    public interface MainFunction {
+        int run() throws InterruptedException;
+    }
+
+    private final String name;
+    private final Set<Class<? extends RuntimeException>> userErrors;
+
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private volatile @Nullable RuntimeException failure;
+    private boolean stopRequested;
+    private volatile int exitCode;
+    private volatile boolean signalled;
+
+    /**
+     * Creates the runner of a daemon's process.
+     *
+     * @param name the name of the command
+     * @param userErrors the exception types for errors that the user can correct, which are reported in one line
+     *     without a stack trace
+     */
+    public DaemonMainRunner(String name, Set<Class<? extends RuntimeException>> userErrors) {
+        this.name = name;
+        this.userErrors = userErrors;
+    }
+
+    /** Runs {@code body} and reports a failure in one line. */
+    public int run(MainFunction body) {
+        installShutdownHook();
+        exitCode = outcome(body);
+        stopped.countDown();
+        return exitCode;
+    }
+
+    private int outcome(MainFunction body) {
+        try {
+            return body.run();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return fail("interrupted");
+        } catch (RuntimeException e) {
+            return isUserError(e) ? fail(e.getMessage()) : reportFatal(e);
+        } catch (Error e) {
+            return reportFatal(e);
+        }
+    }
+
+    /**
+     * Installs the signal handlers of a running daemon. SIGTERM and SIGINT shut it down with exit code 0, because
+     * systemd would take the JVM's usual exit code 143 for a failure. SIGHUP reopens the log file after a rotation.
+     * Also renames the process from {@code java} to the program's name, because log rotation finds the process by its
+     * name.
+     */
+    public void installSignalHandlers(DaemonLogControl log) {
+        ProcessSignals.handle("TERM", this::end);
+        ProcessSignals.handle("INT", this::end);
+        ProcessSignals.handle("HUP", () -> {
+            log.reopen();
+            LOG.info("received SIGHUP, reopened the log");
+        });
+        try {
+            Files.writeString(Path.of("/proc/self/comm"), name);
+        } catch (IOException e) {
+            LOG.debug("cannot rename the process: {}", e.toString());
+        }
+    }
+
+    private void end() {
+        signalled = true;
+        System.exit(0);
+    }
+
+    private boolean isUserError(Throwable e) {
+        return e instanceof ConfigException
+                || e instanceof MalformedInput
+                || e instanceof UncheckedIOException
+                || userErrors.stream().anyMatch(type -> type.isInstance(e));
+    }
+
+    private int fail(@Nullable String line) {
+        String oneLine = String.valueOf(line).replace('\n', ' ');
+        System.err.println(name + ": " + oneLine);
+        LOG.error("{}", oneLine);
+        return 1;
+    }
+
+    /**
+     * Ends the process immediately after a failure in a reactor. The data on disk is consistent, but the state in
+     * memory may not be. The daemon recovers from its store when it is restarted.
+     */
+    public void die(Throwable broken) {
+        if (isUserError(broken)) {
+            Runtime.getRuntime().halt(fail(broken.getMessage()));
+        }
+        Runtime.getRuntime().halt(reportFatal(broken));
+    }
+
+    private int reportFatal(Throwable why) {
+        if (lacksDescriptors(why)) {
+            return fail("the process has run out of file descriptors: raise its limit of open files (ulimit -n)");
+        }
+        LOG.error("fatal error, stopping", why);
+        System.err.println(name + ": fatal error, stopping: " + why);
+        return ABORTED;
+    }
+
+    /**
+     * Returns whether an exception or one of its causes is EMFILE (too many open files). Netty and the JDK report it
+     * with many exception types, so only the message identifies it.
+     */
+    private static boolean lacksDescriptors(Throwable why) {
+        return Stream.iterate(why, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause -> String.valueOf(cause.getMessage()).contains("Too many open files"));
+    }
+
+    /**
+     * Installs the shutdown hook that ends the program in an orderly way, even while it is still starting, and logs the
+     * signal.
+     */
+    private void installShutdownHook() {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            if (stopped.getCount() > 0) {
+                LOG.info("stopping on request");
+            }
+            requestStop();
+            try {
+                if (!stopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
+                    LOG.warn("did not stop within {} s, exiting anyway", STOP_SECONDS);
+                } else if (signalled && exitCode != 0) {
+                    // A signal ends the process with 0, unless the shutdown fails.
+                    Runtime.getRuntime().halt(exitCode);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }));
+    }
+
+    /**
+     * Reports that the daemon cannot continue. {@link #awaitStop} then returns, and {@link #run} reports the reason
+     * after the shutdown. May be called on any thread; only the first reason counts.
+     */
+    public synchronized void failed(RuntimeException why) {
+        if (failure == null) {
+            failure = why;
+        }
+        notifyAll();
+    }
+
+    private synchronized void requestStop() {
+        stopRequested = true;
+        notifyAll();
+    }
+
+    /**
+     * Clears the recorded failure, so that the program can restart its daemon. Returns false if a shutdown was
+     * requested.
+     */
+    public synchronized boolean prepareRestart() {
+        failure = null;
+        return !stopRequested;
+    }
+
+    /**
+     * Blocks until a signal requests a shutdown or the daemon has {@link #failed}. After a signal, the caller must stop
+     * the daemon promptly, because the JVM waits only a limited time for {@link #run} to return.
+     */
+    public synchronized void awaitStop() throws InterruptedException {
+        while (!stopRequested && failure == null) {
+            wait();
+        }
+    }
+
+    /** Waits for a startup step to complete. Returns false if a shutdown is requested or the daemon has failed. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback cannot fail.
+    synchronized boolean await(CompletableFuture<?> step) throws InterruptedException {
+        step.whenComplete((result, error) -> wake());
+        while (!step.isDone() && !stopRequested && failure == null) {
+            wait();
+        }
+        return !stopRequested && failure == null;
+    }
+
+    private synchronized void wake() {
+        notifyAll();
+    }
+
+    /** Returns whether the daemon has reported a failure and can no longer serve requests. */
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
+    /** Returns the reason why the daemon cannot continue, or null if it can. */
+    public @Nullable RuntimeException failure() {
+        return failure;
+    }
+
+    /** Rethrows the exception that was passed to {@link #failed}, if there is one. */
+    public void rethrow() {
+        RuntimeException why = failure;
+        if (why != null) {
+            throw why;
+        }
+    }
+
+    /** Runs a task on the reactor and waits for its result. Rethrows its exceptions. */
+    public static <T> T on(NettyReactor reactor, Supplier<T> task) throws InterruptedException {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        reactor.execute(() -> {
+            try {
+                result.complete(task.get());
+            } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException r) {
+                throw r;
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+}

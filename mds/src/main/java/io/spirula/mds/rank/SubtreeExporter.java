@@ -1,0 +1,222 @@
+package io.spirula.mds.rank;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.mds.caps.CapMigrationNotifier;
+import io.spirula.mds.caps.FileLocks;
+import io.spirula.mds.request.FsChangeHookInvoker;
+import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.ExportedSubtree;
+import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.RankContext;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Exports subtrees to another rank. It freezes them, revokes all caps, drops the inodes from the cache, flushes the
+ * journal, and then commits the {@link SubtreeExportRecord}. If the daemon fails before that record is durable, the
+ * next daemon of this rank still has the subtrees, and gets the caps from the clients' reconnects.
+ */
+final class SubtreeExporter implements Runnable {
+    /**
+     * The maximum number of caps, and of file locks, that migrate with one export. Clients reopen the other files by
+     * themselves.
+     */
+    private static final int MAX_MOVED = 250_000;
+
+    /** The longest time for which rank 0 keeps subtrees frozen for an export, before it aborts the export. */
+    private static final long FREEZE_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
+
+    /**
+     * The extra time, beyond the cap revocation timeout, for which an export back to rank 0 waits for a client to
+     * release its caps. The timeout alone does not end the wait, because clients are not evicted while OSDs are down.
+     */
+    private static final Duration RETURN_SLACK = Duration.ofMinutes(5);
+
+    private final Rank rank;
+    private final RankContext fs;
+    private final PeerRank peer;
+    private final List<ExportedSubtree> subtrees;
+    private final boolean isReturn;
+    private final long startNanos;
+    private final Deque<Inode> busy = new ArrayDeque<>();
+    private final Set<Long> directories = new HashSet<>();
+
+    /** The capabilities on the frozen inodes. No new ones are issued. */
+    private final List<Cap> caps = new ArrayList<>();
+
+    private int introductions;
+    private long nextIntroductionNanos = Long.MIN_VALUE;
+    private boolean decided;
+
+    SubtreeExporter(Rank rank, PeerRank peer, List<ExportedSubtree> subtrees) {
+        this.rank = rank;
+        this.peer = peer;
+        this.subtrees = subtrees;
+        fs = rank.fs;
+        isReturn = fs.subtrees().self != 0;
+        startNanos = fs.nanoTime();
+    }
+
+    void start() {
+        fs.subtrees().put(subtrees, ExportedSubtree.MigrationState.LEAVING);
+        for (Inode inode : rank.migrator.inodesOf(subtrees)) {
+            if (inode.attributes().isDirectory()) {
+                directories.add(inode.ino);
+            }
+            busy.add(inode);
+            caps.addAll(inode.caps());
+            rank.coherence.caps().revokeForExport(inode);
+        }
+        rank.coherence.leases().revokeAll(directories, this);
+        run();
+    }
+
+    /** Advances the export: aborts it, keeps waiting for clients, or hands the subtrees over. */
+    @Override
+    public void run() {
+        if (decided) {
+            return;
+        }
+        if (!peer.isReady() || !isReturn && subtrees.stream().anyMatch(subtree -> subtree.isRecalled())) {
+            abort();
+        } else if (!isReturn && fs.nanoTime() - startNanos > FREEZE_TIMEOUT_NANOS) {
+            abort();
+            rank.migrator.postpone(subtrees);
+        } else if (isReturn && isHeldUpForTooLong()) {
+            rank.migrator.postponeReturn(busy.getLast());
+            abort();
+        } else if (CapMigrationNotifier.awaitIdle(busy, this)
+                && rank.coherence.leases().revokeAll(directories, this)) {
+            caps.removeIf(cap -> cap.session.capOn(cap.inode.ino) != cap);
+            if (!isReturn
+                    && caps.stream().anyMatch(cap -> mayBeOpen(cap) && FsChangeHookInvoker.keepsEvents(cap.inode))) {
+                abort();
+            } else if (haveSessions()) {
+                handOver();
+            }
+        }
+    }
+
+    private boolean isHeldUpForTooLong() {
+        return fs.nanoTime() - startNanos
+                        > fs.settings().revokeTimeout().plus(RETURN_SLACK).toNanos()
+                && !busy.isEmpty()
+                && busy.getLast().caps().stream().anyMatch(Cap::isRevoking);
+    }
+
+    /**
+     * Returns whether a cap migrates to the importing rank instead of being dropped. A cap migrates if its file may be
+     * open, if its directory has a quota, or if the client may still resend a flush for it.
+     */
+    private static boolean moves(Cap cap) {
+        return cap.session.isOpen()
+                && (mayBeOpen(cap)
+                        || cap.inode.attributes().quota().isSet()
+                        || cap.session.hasCompletedFlush(cap.lastFlushTid()));
+    }
+
+    /**
+     * Returns whether a client may have a cap's file open. This is always assumed for kernel clients, which stop
+     * wanting caps for an idle open file, and open cached files without a request.
+     */
+    private static boolean mayBeOpen(Cap cap) {
+        return cap.wanted() != 0 || cap.session.isKernel();
+    }
+
+    /**
+     * Returns whether all clients with migrating caps have durable sessions at the other rank. Prompts the others to
+     * open one.
+     */
+    private boolean haveSessions() {
+        Map<MdsSession, Cap> strangers = new LinkedHashMap<>();
+        caps.stream()
+                .filter(cap -> moves(cap) && !peer.hasSession(cap.session))
+                .forEach(cap -> strangers.put(cap.session, cap));
+        caps.stream().filter(cap -> cap.wanted() == 0).forEach(cap -> strangers.replace(cap.session, cap));
+        if (strangers.isEmpty() || fs.nanoTime() < nextIntroductionNanos) {
+            return strangers.isEmpty();
+        }
+        if (isReturn && ++introductions > fs.map().sessionTimeoutSeconds()) {
+            strangers.keySet().forEach(s -> rank.sessions.evict(s, "which opens no session with rank 0", () -> {}));
+        } else {
+            // The acknowledgements of flushes go first. A client is not to blame for the time that this takes.
+            nextIntroductionNanos = Long.MAX_VALUE;
+            fs.journal().sync(() -> {
+                nextIntroductionNanos = fs.nanoTime() + 1_000_000_000;
+                strangers.values().forEach(this::introduce);
+            });
+        }
+        return false;
+    }
+
+    private void introduce(Cap cap) {
+        if (!decided && peer.isHeard() && cap.session.capOn(cap.inode.ino) == cap) {
+            rank.capMigration.introduce(cap, peer.rank);
+            busy.add(cap.inode); // The kernel warns if the other rank's import overtakes this rank's.
+        }
+    }
+
+    private void abort() {
+        decided = true;
+        peer.aborted();
+        rank.migrator.thaw(subtrees);
+    }
+
+    private void handOver() {
+        decided = true;
+        List<SubtreeExportRecord.ExportedCap> claims = caps.stream()
+                .filter(SubtreeExporter::moves)
+                .sorted(Comparator.comparing(cap -> cap.wanted() == 0))
+                .limit(MAX_MOVED)
+                .map(cap -> new SubtreeExportRecord.ExportedCap(
+                        cap.session.id, cap.inode.ino, cap.id, cap.wanted(), cap.isWritable()))
+                .toList();
+        caps.forEach(rank.coherence.caps()::forget);
+        List<Inode> inodes = rank.migrator.inodesOf(subtrees);
+        Set<Long> numbers = new HashSet<>();
+        inodes.forEach(inode -> numbers.add(inode.ino));
+        List<FileLocks.FileLockOnInode> locks = rank.coherence.locks().removeFiles(numbers).stream()
+                .limit(MAX_MOVED)
+                .toList();
+        if (isReturn) {
+            fs.subtrees().remove(subtrees);
+            fs.cache().migrated(inodes);
+            fs.cache()
+                    .migrated(fs.cache()
+                            .select(copy -> copy.isReplica() && !fs.subtrees().keepsReplicaOf(copy.ino)));
+            List.copyOf(fs.damage().all().keySet()).forEach(fs.damage()::clear);
+        } else {
+            subtrees.forEach(s -> s.setCounted(
+                    requireNonNull(fs.cache().cached(s.root)).attributes().tree()));
+            fs.subtrees().put(subtrees, ExportedSubtree.MigrationState.AWAY);
+            fs.cache().migrated(inodes);
+        }
+        long number = fs.subtrees().advanceClock(0);
+        var handover = new SubtreeExportRecord(
+                number, rank.server.version(), fs.cluster().osdMap().epoch(), subtrees, claims, locks);
+        fs.journal().flush(() -> {
+            subtrees.forEach(isReturn ? fs.subtrees()::erase : fs.subtrees()::store);
+            peer.commit(handover);
+        });
+    }
+
+    /** Returns whether this export has handed its subtrees over or was aborted. */
+    boolean hasGivenUp() {
+        return decided;
+    }
+
+    /** Handles the importer's confirmation: tells clients to drop the caps that the importer has not replaced. */
+    void confirmed() {
+        caps.forEach(cap -> CapMigrationNotifier.end(cap.session, cap.inode.ino, cap.id));
+    }
+}

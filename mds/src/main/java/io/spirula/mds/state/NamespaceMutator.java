@@ -1,0 +1,385 @@
+package io.spirula.mds.state;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.RecursiveStats;
+import io.spirula.mds.Invariant;
+import io.spirula.mds.store.Journal;
+import io.spirula.mds.store.OmapTable;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out all changes of inodes and directories. It preserves the old values for snapshots, keeps the recursive
+ * statistics exact, and puts the changes into the journal. Callers have checked a change, and loaded all that it needs.
+ *
+ * <p>A parameter {@code by} is the session that would replay a change if it were lost, or null.
+ */
+public final class NamespaceMutator {
+    public static final OmapTable RETAINED = OmapTable.of(OmapTable.Kind.RETAINED);
+
+    private static final int PRUNE_BATCH = 4096;
+    private static final int RECORD_BYTES = 256;
+
+    private final Journal journal;
+    private final InodeCache cache;
+    private final SnapshotTable snapshots;
+    private final SubtreeMap subtrees;
+    private final FairScheduler scheduler;
+    private final Set<Inode> changedQuotas = new LinkedHashSet<>();
+    private long inheritanceChangedIn;
+    private long changeCount;
+
+    public NamespaceMutator(
+            Journal journal, InodeCache cache, SnapshotTable snapshots, SubtreeMap subtrees, FairScheduler scheduler) {
+        this.scheduler = scheduler;
+        this.subtrees = subtrees;
+        this.journal = journal;
+        this.cache = cache;
+        this.snapshots = snapshots;
+    }
+
+    /** Creates an inode, which has to be linked unless it is the root. */
+    public Inode create(long ino, InodeAttributes attributes, @Nullable MdsSession by) {
+        Inode inode = new Inode(ino, attributes, OldInodeOrDentryVersions.begin(snapshots));
+        if (attributes.isDirectory()) {
+            attributes.replaceTree(
+                    new RecursiveStats(0, 0, 1, 0, attributes.times().ctime()));
+            inode.directory = new Directory();
+        }
+        cache.create(inode);
+        cache.changed(inode);
+        change(inode, by);
+        return inode;
+    }
+
+    /** Changes the attributes of an inode. */
+    public void update(Inode inode, @Nullable MdsSession by, Consumer<InodeAttributes> mutation) {
+        change(inode, by);
+        InodeAttributes now = inode.attributes();
+        RecursiveStats before = now.share();
+        now.update(mutation);
+        long grown = Math.max(0, cache.changed(inode));
+        journal.expect(grown);
+        scheduler.spend(grown);
+        if (now.isFile() && now.size().bytes() > 0) {
+            inode.markHasObjects();
+        }
+        if (now.isDirectory() && now.times().ctime().isAfter(now.tree().ctime())) {
+            now.replaceTree(
+                    now.tree().plus(new RecursiveStats(0, 0, 0, 0, now.times().ctime())));
+        }
+        weighBranch(inode);
+        count(inode.parent(), now.share().minus(before));
+    }
+
+    /**
+     * Updates the parent directory's record of its heaviest path with this directory's {@link Inode#branchBytes}, which
+     * limits the depth of trees. {@link #count} carries the value further up and journals it.
+     */
+    public static void weighBranch(Inode inode) {
+        if (inode.attributes().isDirectory() && inode.parent() != null) {
+            inode.parent().belowBytes = Math.max(inode.parent().belowBytes, inode.branchBytes());
+        }
+    }
+
+    /**
+     * Journals an inode for a change that clients can see and that does not affect recursive statistics. Call it before
+     * the change.
+     */
+    public void change(Inode inode, @Nullable MdsSession by) {
+        if (by != null) {
+            by.observe(inode);
+        }
+        changeCount++;
+        inode.changedIn = journal.openBatch();
+        inode.changedBy = by;
+        save(inode);
+    }
+
+    /** Returns the number of client-visible inode changes so far. */
+    public long changeCount() {
+        return changeCount;
+    }
+
+    /**
+     * Marks an inode dirty in the open journal batch, and preserves its old version for snapshots. Call it directly for
+     * changes that clients cannot see.
+     */
+    public void save(Inode inode) {
+        Invariant.check(!inode.isReplica(), "a rank does not change a copy", inode);
+        inode.isDirty = true;
+        if (inode.history.first() <= snapshots.seq()) {
+            OldInodeOrDentryVersions history =
+                    inode.history.preserving(snapshots, inode::encodeVersion, inode.attributes()::encodeBulk);
+            // A flush adds a version to each directory above its file, and cannot be refused.
+            boolean grows = history.versions().size() > inode.history.versions().size();
+            setHistory(inode, grows && inode.isOverweight() ? history.withLastMerged() : history);
+        }
+        if (inode.savedIn() != journal.openBatch()) {
+            inode.savedIn = journal.openBatch();
+            journal.expect(inode.extraBytes());
+            // A key does not pay for the snapshots and attributes with which others enlarge a common ancestor.
+            scheduler.spend(RECORD_BYTES
+                    + (inode.attributes().isDirectory() && InodeMemoryCharge.isShared(inode) ? 0 : inode.extraBytes()));
+            journal.saveLater(inode);
+        }
+    }
+
+    private void setHistory(Inode inode, OldInodeOrDentryVersions history) {
+        inode.history = history;
+        inode.historyBytes = history.sizeBytes();
+        cache.changed(inode);
+    }
+
+    /**
+     * Returns whether an inode's xattrs or inline data may be changed. A change keeps the old values in the inode's
+     * record for snapshots, so the record must not be too large already. If it is, first drops the versions that only
+     * removed snapshots needed.
+     */
+    public boolean hasRoom(Inode inode) {
+        if (inode.historyBytes() > Inode.MAX_HISTORY_BYTES || inode.isOverweight()) {
+            save(inode);
+        }
+        return inode.historyBytes() <= Inode.MAX_HISTORY_BYTES && !(inode.isInSnapshots() && inode.isOverweight());
+    }
+
+    /**
+     * Records that the open journal batch changes something that inodes inherit from a directory above them: a layout,
+     * a policy vxattr such as a pin, or the path.
+     */
+    public void changeInheritance() {
+        inheritanceChangedIn = journal.openBatch();
+    }
+
+    /**
+     * Returns the journal batch that last changed something that inodes inherit from their ancestors: a layout, a
+     * policy vxattr or the path. If a failover lost that batch, a replayed request could have a different result.
+     */
+    public long inheritanceChangedIn() {
+        return inheritanceChangedIn;
+    }
+
+    /** Adds a delta to the recursive statistics (rstat) of a directory and its ancestors. */
+    public void count(@Nullable Inode directory, RecursiveStats added) {
+        for (Inode at = directory; at != null; at = at.parent()) {
+            if (!at.isReplica()) {
+                save(at);
+            }
+            at.attributes().replaceTree(at.attributes().tree().plus(added));
+            weighBranch(at);
+            if (at.attributes().quota().isSet()) {
+                changedQuotas.add(at);
+            }
+        }
+    }
+
+    /** Links an inode into a directory under a name that does not exist yet. */
+    public void link(Inode directory, Bytes name, Inode inode, Instant time, @Nullable MdsSession by) {
+        addEntry(directory, name, inode, time, by);
+        change(inode, by);
+        List<Inode.ParentDentry> links = new ArrayList<>(inode.links());
+        links.add(new Inode.ParentDentry(directory.ino, name));
+        inode.links = List.copyOf(links);
+        if (links.size() == 1) {
+            move(inode, directory);
+        } else {
+            inode.hadSecondLink = true;
+            update(inode, by, now -> {
+                now.setLinkCount(links.size());
+                now.changed(time);
+            });
+        }
+    }
+
+    /** Removes a name of an inode. The directory of the inode's second link, if it has one, must be cached. */
+    public void unlink(Inode directory, Bytes name, Inode inode, Instant time, MdsSession by) {
+        removeEntry(directory, name, inode, time, by);
+        List<Inode.ParentDentry> links = new ArrayList<>(inode.links());
+        int index = links.indexOf(new Inode.ParentDentry(directory.ino, name));
+        links.remove(index);
+        update(inode, by, now -> {
+            now.setLinkCount(links.size());
+            now.changed(time);
+        });
+        if (links.isEmpty()) {
+            inode.formerPath = Inode.shortened(inode.path());
+            cache.changed(inode);
+            ExportedSubtree subtree = subtrees.self == 0 ? null : subtrees.of(directory);
+            inode.deletedIn = subtree == null ? 0 : subtree.id;
+            if (!inode.hadSecondLink && !snapshots.mayContain(directory)) {
+                setHistory(inode, OldInodeOrDentryVersions.begin(snapshots));
+            }
+        }
+        inode.links = List.copyOf(links);
+        if (index == 0) {
+            Inode.ParentDentry next = links.isEmpty() ? null : links.getFirst();
+            move(inode, next == null ? null : requireNonNull(cache.cached(next.directory())));
+        }
+    }
+
+    /** Moves a dentry of an inode to a name that does not exist yet. */
+    public void rename(Inode from, Bytes oldName, Inode to, Bytes newName, Inode inode, Instant time, MdsSession by) {
+        Invariant.check(from == to || !to.isIn(inode), "a directory does not move below itself", inode);
+        snapshots.moved(from, to);
+        removeEntry(from, oldName, inode, time, by);
+        addEntry(to, newName, inode, time, by);
+        update(inode, by, now -> now.changed(time));
+        List<Inode.ParentDentry> links = new ArrayList<>(inode.links());
+        int index = links.indexOf(new Inode.ParentDentry(from.ino, oldName));
+        links.set(index, new Inode.ParentDentry(to.ino, newName));
+        inode.links = List.copyOf(links);
+        if (index == 0) {
+            move(inode, to);
+        }
+    }
+
+    private void move(Inode inode, @Nullable Inode parent) {
+        if (inode.parent() != parent) {
+            count(inode.parent(), RecursiveStats.ZERO.minus(inode.attributes().share()));
+            InodeCache.setParent(inode, parent);
+            weighBranch(inode);
+            count(parent, inode.attributes().share());
+        }
+        inode.setNeedsBacktrace(inode.attributes().isFile() && parent != null);
+    }
+
+    private void addEntry(Inode directory, Bytes name, Inode inode, Instant time, @Nullable MdsSession by) {
+        Bytes key = Directory.keyOf(name);
+        Invariant.check(inodeAt(directory, key) == 0, "a new name is free", directory);
+        setEntry(directory, key, inode.ino);
+        update(directory, by, now -> countEntry(now, inode, 1, time));
+    }
+
+    private void removeEntry(Inode directory, Bytes name, Inode inode, Instant time, MdsSession by) {
+        Bytes key = Directory.keyOf(name);
+        Invariant.check(inodeAt(directory, key) == inode.ino, "a removed name belongs to its inode", inode);
+        setEntry(directory, key, 0);
+        prune(directory);
+        update(directory, by, now -> countEntry(now, inode, -1, time));
+        if (directory.attributes().subdirectories() == 0) {
+            directory.belowBytes = 0;
+        }
+    }
+
+    /**
+     * Returns the inode number in a directory's dentry, or 0 if there is no such dentry. Called before the dentry is
+     * changed, so it also asserts that the directory is not damaged.
+     */
+    private static long inodeAt(Inode inode, Bytes key) {
+        Directory directory = requireNonNull(inode.directory());
+        Invariant.check(!directory.isDamaged(), "only a repair changes a damaged directory", inode);
+        Directory.Entry entry = directory.entries.get(key);
+        return entry == null ? 0 : entry.ino();
+    }
+
+    /**
+     * Drops the old versions of a directory's dentries that no existing snapshot needs any more. Each call handles a
+     * limited number of dentries.
+     */
+    public void prune(Inode inode) {
+        Directory directory = requireNonNull(inode.directory());
+        if (directory.prunedAt != snapshots.seq()) {
+            List<Bytes> unneeded = directory.entries().entrySet().stream()
+                    .filter(entry -> !entry.getValue().history().versions().isEmpty()
+                            && !entry.getValue().history().isNeeded(snapshots))
+                    .limit(PRUNE_BATCH)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            for (Bytes key : unneeded) {
+                Directory.Entry old = requireNonNull(directory.entries().get(key));
+                putEntry(
+                        inode,
+                        key,
+                        new Directory.Entry(
+                                old.ino(),
+                                new OldInodeOrDentryVersions(old.history().first(), List.of())));
+            }
+
+            directory.prunedAt = unneeded.size() < PRUNE_BATCH ? snapshots.seq() : 0;
+        }
+    }
+
+    private static void countEntry(InodeAttributes directory, Inode inode, int added, Instant time) {
+        if (inode.attributes().isDirectory()) {
+            directory.addSubdirectories(added);
+        } else {
+            directory.addFiles(added);
+        }
+        directory.modified(time);
+    }
+
+    /**
+     * Points a dentry of a loaded directory to an inode, or to none for 0, without updating the directory's statistics.
+     */
+    public void setEntry(Inode directory, Bytes key, long ino) {
+        NavigableMap<Bytes, Directory.Entry> entries = requireNonNull(directory.directory()).entries;
+        Directory.Entry old = entries.get(key);
+        OldInodeOrDentryVersions history = old == null
+                ? OldInodeOrDentryVersions.begin(snapshots)
+                : old.history()
+                        .preserving(
+                                snapshots,
+                                () -> old.ino() == 0 ? Bytes.EMPTY : OmapTable.key(old.ino()),
+                                () -> Bytes.EMPTY);
+        putEntry(directory, key, new Directory.Entry(ino, history));
+    }
+
+    private void putEntry(Inode directory, Bytes key, Directory.Entry entry) {
+        NavigableMap<Bytes, Directory.Entry> entries = requireNonNull(directory.directory()).entries;
+        int before = entries.size();
+        long grown = -Directory.sizeOf(key, entries.get(key));
+        if (entry.ino() == 0 && entry.history().versions().isEmpty()) {
+            entries.remove(key);
+            journal.remove(Directory.tableOf(directory.ino), key);
+        } else {
+            entries.put(key, entry);
+            grown += Directory.sizeOf(key, entry);
+            journal.put(Directory.tableOf(directory.ino), key, entry.encode());
+        }
+        cache.countEntries(directory, entries.size() - before, grown);
+    }
+
+    /** Replaces the omap of a directory's object with the entries in memory, which discards damaged records. */
+    public void rewrite(Inode directory) {
+        OmapTable table = Directory.tableOf(directory.ino);
+        journal.drop(table);
+        requireNonNull(directory.directory())
+                .entries()
+                .forEach((key, entry) -> journal.put(table, key, entry.encode()));
+    }
+
+    /** Removes a deleted inode whose data is gone, or retains it for as long as snapshots contain it. */
+    public void purge(Inode inode) {
+        boolean wasRetained = inode.isPurged();
+        save(inode);
+        inode.markPurged();
+        if (inode.isGone()) {
+            inode.save(journal); // The table must not yield the inode again while the batch is open.
+            cache.remove(inode);
+            if (inode.attributes().isDirectory()) {
+                journal.drop(Directory.tableOf(inode.ino));
+            }
+            if (wasRetained) {
+                journal.remove(RETAINED, OmapTable.key(inode.ino));
+            }
+        } else if (!wasRetained) {
+            journal.put(RETAINED, OmapTable.key(inode.ino), Bytes.EMPTY);
+        }
+    }
+
+    /** Returns the directories with quotas whose usage has changed since the last call. */
+    public List<Inode> takeChangedQuotas() {
+        List<Inode> changed = List.copyOf(changedQuotas);
+        changedQuotas.clear();
+        return changed;
+    }
+}

@@ -1,0 +1,118 @@
+package io.spirula.mds.state;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The earlier values of an inode or dentry that snapshots still contain.
+ *
+ * @param first the oldest snapshot id that sees the current value
+ */
+public record OldInodeOrDentryVersions(long first, List<OldInodeOrDentry> versions) {
+    /**
+     * An encoded earlier value of an inode or dentry, for the snapshot ids from {@code first} to {@code last}.
+     *
+     * @param bulk the xattrs, symlink target and inline data, which successive versions share if they are equal
+     */
+    record OldInodeOrDentry(long first, long last, Bytes value, Bytes bulk) {}
+
+    /** Returns an empty history, for a record that was created after all existing snapshots. */
+    static OldInodeOrDentryVersions begin(SnapshotTable snapshots) {
+        return new OldInodeOrDentryVersions(snapshots.seq() + 1, List.of());
+    }
+
+    /**
+     * Returns the history that an inode or dentry needs before its current value changes. Adds the current value if a
+     * snapshot contains it, and drops the versions that only removed snapshots contained.
+     */
+    OldInodeOrDentryVersions preserving(SnapshotTable snapshots, Supplier<Bytes> current, Supplier<Bytes> currentBulk) {
+        if (first > snapshots.seq()) {
+            return this;
+        }
+        List<OldInodeOrDentry> all = new ArrayList<>(versions);
+        if (snapshots.anyIn(first, snapshots.seq())) {
+            Bytes bulk = currentBulk.get();
+            boolean shared = !all.isEmpty() && all.getLast().bulk.equals(bulk);
+            all.add(new OldInodeOrDentry(first, snapshots.seq(), current.get(), shared ? all.getLast().bulk : bulk));
+        }
+        all.removeIf(version -> version.value.isEmpty() || !snapshots.anyIn(version.first, version.last));
+        return new OldInodeOrDentryVersions(snapshots.seq() + 1, List.copyOf(all));
+    }
+
+    /**
+     * Returns a copy in which the second newest version replaces the newest one, and covers its snapshots, too. Returns
+     * this history unless both versions have the same xattrs, symlink target and inline data.
+     */
+    OldInodeOrDentryVersions withLastMerged() {
+        int last = versions.size() - 1;
+        if (last < 1 || !sharesBulk(last)) {
+            return this;
+        }
+        List<OldInodeOrDentry> all = new ArrayList<>(versions.subList(0, last));
+        OldInodeOrDentry kept = all.removeLast();
+        all.add(new OldInodeOrDentry(kept.first, versions.get(last).last, kept.value, kept.bulk));
+        return new OldInodeOrDentryVersions(first, List.copyOf(all));
+    }
+
+    /** Returns whether a snapshot that still exists contains an earlier value. */
+    boolean isNeeded(SnapshotTable snapshots) {
+        return versions.stream().anyMatch(version -> snapshots.anyIn(version.first, version.last));
+    }
+
+    /** Returns the value in a snapshot before {@link #first}, or null if the record did not exist then. */
+    @Nullable
+    OldInodeOrDentry at(long snapshot) {
+        return versions.stream()
+                .filter(version -> version.first <= snapshot && snapshot <= version.last)
+                .findFirst()
+                .orElse(null);
+    }
+
+    void encode(Encoder out) {
+        out.u64(first).list(versions, (v, o) -> o.u64(v.first).u64(v.last).bytes(v.value));
+    }
+
+    static OldInodeOrDentryVersions decode(Decoder in) {
+        return new OldInodeOrDentryVersions(
+                in.u64(), in.list(20, d -> new OldInodeOrDentry(d.u64(), d.u64(), d.name(), Bytes.EMPTY)));
+    }
+
+    /** Returns the size of the encoded versions. */
+    long sizeBytes() {
+        long bytes = 0;
+        for (int i = 0; i < versions.size(); i++) {
+            bytes += 21L
+                    + versions.get(i).value.size()
+                    + (sharesBulk(i) ? 0 : versions.get(i).bulk.size());
+        }
+        return bytes;
+    }
+
+    private boolean sharesBulk(int index) {
+        return versions.get(index).bulk.equals(index == 0 ? Bytes.EMPTY : versions.get(index - 1).bulk);
+    }
+
+    void encodeBulk(Encoder out) {
+        for (int i = 0; i < versions.size(); i++) {
+            out.bool(sharesBulk(i));
+            if (!sharesBulk(i)) {
+                out.bytes(versions.get(i).bulk);
+            }
+        }
+    }
+
+    OldInodeOrDentryVersions withBulk(Decoder in) {
+        List<OldInodeOrDentry> all = new ArrayList<>();
+        Bytes bulk = Bytes.EMPTY;
+        for (OldInodeOrDentry version : versions) {
+            bulk = in.bool() ? bulk : in.name();
+            all.add(new OldInodeOrDentry(version.first, version.last, version.value, bulk));
+        }
+        return new OldInodeOrDentryVersions(first, List.copyOf(all));
+    }
+}

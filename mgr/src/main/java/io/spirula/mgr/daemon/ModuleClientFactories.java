@@ -1,0 +1,21 @@
+package io.spirula.mgr.daemon;
+
+import io.spirula.mgr.rbd.RbdBackend;
+import io.spirula.mgr.rbd.client.LibradosRbdBackend;
+import io.spirula.mgr.volumes.SubvolumeBackend;
+import io.spirula.mgr.volumes.client.CephFsSubvolumeBackend;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The factories for the cluster clients with which manager modules access rbd images and CephFS subvolumes. If a
+ * factory is null, its module refuses the commands that need the client.
+ */
+public record ModuleClientFactories(
+        RbdBackend.@Nullable RbdBackendFactory images, SubvolumeBackend.@Nullable SubvolumeBackendFactory subvolumes) {
+    /** The production clients, which connect to the cluster over the network and run their own threads. */
+    public static final ModuleClientFactories REAL =
+            new ModuleClientFactories(LibradosRbdBackend::new, CephFsSubvolumeBackend::new);
+
+    /** No clients, for a manager that must not start a thread, as in the simulator. */
+    public static final ModuleClientFactories NONE = new ModuleClientFactories(null, null);
+}

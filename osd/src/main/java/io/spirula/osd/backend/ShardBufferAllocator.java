@@ -1,0 +1,50 @@
+package io.spirula.osd.backend;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
+import io.spirula.osd.store.ObjectChange;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Allocates memory for the large shards that a primary encodes. It uses {@linkplain PooledBuffer pooled buffers}, which
+ * can be written to sockets and disks without a copy. All OSDs of a process share the pool; sharing affects only their
+ * speed.
+ */
+final class ShardBufferAllocator {
+    private static final DataBufferPool POOL =
+            DataBufferPool.of(Runtime.getRuntime().maxMemory() / 64);
+
+    private ShardBufferAllocator() {}
+
+    /**
+     * Returns a buffer for an encoded shard, from the pool if possible. It may hold old data, so the caller must fill
+     * it completely through its {@linkplain PooledBuffer#view view}.
+     */
+    static Bytes allocate(int length) {
+        Bytes lent = POOL.acquire(length);
+        return lent != null ? lent : Bytes.zeros(length);
+    }
+
+    /**
+     * Gathers the scattered pieces of a write's data into one pooled buffer, so that the store need not join them in
+     * the heap. Returns other kinds of changes as they are.
+     */
+    static ObjectChange forStore(ObjectChange change) {
+        return change instanceof ObjectChange.Write write
+                ? new ObjectChange.Write(write.object(), write.offset(), ScatteredBytes.gather(write.data(), POOL))
+                : change;
+    }
+
+    static void eachData(List<List<ObjectChange>> shards, Consumer<Bytes> action) {
+        for (List<ObjectChange> changes : shards) {
+            for (ObjectChange change : changes) {
+                if (change instanceof ObjectChange.Write write) {
+                    action.accept(write.data());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.spirula.rgw.admin;
+
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.User.AccessKey;
+import io.spirula.rgw.gateway.UserSettingNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Adds keys to users and removes them. */
+record AccessKeyEditor(GatewayStorageLayer gateway, AdminParameters parameters) {
+    private static final int ACCESS_KEY_CHARACTERS = 20;
+    private static final int SECRET_KEY_CHARACTERS = 40;
+
+    private String accessKey() {
+        return parameters.text("access-key");
+    }
+
+    boolean isSwift() {
+        return parameters.text("key-type").equals("swift");
+    }
+
+    /** Returns whether the radosgw-admin options specify a key or ask to generate one. */
+    boolean isWanted() {
+        return parameters.has("access-key")
+                || parameters.has("secret-key")
+                || parameters.isOn("gen-access-key")
+                || parameters.isOn("gen-secret");
+    }
+
+    /** Returns the user with the key that the parameters describe. Replaces one with the same access key. */
+    User add(User user) {
+        String subuser = parameters.subuser();
+        String secret = parameters.text("secret-key");
+        if (secret.isEmpty() && (parameters.isOn("gen-secret") || parameters.isOn("gen-access-key"))) {
+            secret = random(SECRET_KEY_CHARACTERS);
+        }
+        if (isSwift() && subuser.isEmpty() && !secret.isEmpty()) {
+            throw AdminError.INVALID_ACCESS_KEY.exception("unable to add access key, empty swift access key");
+        }
+        AdminError.INVALID_SECRET_KEY.throwIf(secret.isEmpty(), "unable to add access key, empty secret key");
+        if (isSwift()) {
+            return user.withSetting(UserSettingNames.SWIFT_KEY + subuser, secret);
+        }
+        String access = accessKey().isEmpty() ? random(ACCESS_KEY_CHARACTERS).toUpperCase(Locale.ROOT) : accessKey();
+        return user.withKey(new AccessKey(access, secret, subuser, parameters.isOn("active", true)));
+    }
+
+    /** Returns the user without the key that the parameters name. */
+    User remove(User user) {
+        if (isSwift()) {
+            String setting = UserSettingNames.SWIFT_KEY + parameters.subuser();
+            requireFound(user.settings().containsKey(setting));
+            return user.withSetting(setting, null);
+        }
+        List<AccessKey> keys = new ArrayList<>(user.keys());
+        requireFound(keys.removeIf(key -> key.accessKey().equals(accessKey())));
+        return user.withKeys(keys);
+    }
+
+    private static void requireFound(boolean found) {
+        AdminError.INVALID_ACCESS_KEY.throwUnless(found, "unable to remove access key, unable to find access key");
+    }
+
+    private String random(int characters) {
+        return (gateway.uniqueName() + gateway.uniqueName()).substring(0, characters);
+    }
+}

@@ -1,0 +1,212 @@
+package io.spirula.rgw.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Codec;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.IamEntityRegistry;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.zone.ZoneConfigStore;
+import io.spirula.rgw.zone.ZoneJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A backup of the gateway's metadata without objects: users and their keys, buckets, settings such as roles and the
+ * SSE-S3 key, and the realm.
+ */
+public record GatewayMetadataBackup(List<Entry> entries) {
+    public static final Codec<GatewayMetadataBackup> CODEC = Codec.of(
+            (backup, out) -> out.struct(1, 1, body -> body.list(backup.entries, Entry::encode)),
+            in -> in.struct(1, (body, version) -> new GatewayMetadataBackup(body.list(Entry::decode))));
+
+    private static final List<TableSection> SECTIONS =
+            List.of(TableSection.USER, TableSection.SETTING, TableSection.BUCKET);
+    private static final Bytes SETTINGS = Bytes.of("setting.");
+    private static final Bytes ENCRYPTION = Bytes.of("setting." + GatewayStorageLayer.ENCRYPTION);
+
+    private static final int PAGE = 1000;
+    private static final int PARALLEL = 16;
+
+    /** One backed-up key-value entry from the table that holds the gateway's users, buckets and settings. */
+    public record Entry(CellAddress cell, Bytes row, Bytes value) {
+        private void encode(Encoder out) {
+            out.string(cell.section().name()).bytes(cell.column()).bytes(row).bytes(value);
+        }
+
+        private static Entry decode(Decoder in) {
+            return new Entry(new CellAddress(section(in.string()), in.bytes()), in.bytes(), in.bytes());
+        }
+    }
+
+    private static TableSection section(String name) {
+        return SECTIONS.stream()
+                .filter(section -> section.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new MalformedInput("has records of another release: restore it with that one"));
+    }
+
+    /** Creates a backup from the table {@link GatewayStorageLayer#ROOT}. The table may change concurrently. */
+    public static CompletableFuture<GatewayMetadataBackup> take(Table root) {
+        List<Entry> entries = new ArrayList<>();
+        Function<TableSection, CompletableFuture<Void>> read =
+                section -> ScanPosition.start(section).eachPage(root, PAGE, page -> {
+                    page.forEach(e -> entries.add(new Entry(new CellAddress(section, e.column()), e.row(), e.value())));
+                    return CompletableFuture.allOf();
+                });
+        return AsyncLoop.each(SECTIONS, read).thenApply(x -> new GatewayMetadataBackup(entries));
+    }
+
+    /** Returns the user with an id, or null if there is none. */
+    public @Nullable User user(String id) {
+        CellAddress cell = new CellAddress(TableSection.USER, Bytes.of(id));
+        return entries.stream()
+                .filter(e -> e.cell.equals(cell))
+                .findFirst()
+                .map(e -> User.CODEC.fromBytes(e.value))
+                .orElse(null);
+    }
+
+    /**
+     * Restores the users, buckets and settings that this zone lacks, and returns the restored entries.
+     *
+     * <p>Existing records are never replaced. An older bucket record could turn off versioning or Object Lock, or take
+     * over the name of a newer bucket that has objects. The realm is restored last, so that other zones do not sync
+     * from a master that has only some of its buckets.
+     *
+     * <p>The lists of buckets that await garbage collection are not restored. They include buckets that were being
+     * created during the backup, and garbage collection would remove the indexes of those buckets.
+     */
+    public CompletableFuture<GatewayMetadataBackup> restore(GatewayStorageLayer gateway) {
+        List<Entry> restored = new ArrayList<>();
+        return take(gateway.root())
+                .thenCompose(present -> removeConflictingKey(gateway, present).thenCompose(x -> {
+                    Set<String> ids = present.in(TableSection.BUCKET).stream()
+                            .map(entry -> Bucket.CODEC.fromBytes(entry.value).id())
+                            .collect(Collectors.toSet());
+                    return AsyncLoop.each(
+                            entries,
+                            PARALLEL,
+                            entry -> restore(gateway, entry, ids).thenApply(held -> held && restored.add(entry)));
+                }))
+                .thenCompose(x -> restoreRealm(gateway))
+                .thenApply(x -> new GatewayMetadataBackup(restored));
+    }
+
+    /**
+     * Returns whether this backup has a multisite zone's identity, and this cluster has none of that zone's bucket
+     * indexes. Restoring such a backup is unsafe: the peer zones would take this cluster for that zone, and assume that
+     * it already holds the zone's objects.
+     */
+    public CompletableFuture<Boolean> isOfAnotherZone(GatewayStorageLayer gateway) {
+        CellAddress self = ZoneConfigStore.cell(ZoneConfigStore.SELF);
+        List<Entry> buckets = in(TableSection.BUCKET);
+        if (buckets.isEmpty() || in(ZoneConfigStore.ROW).stream().noneMatch(entry -> entry.cell.equals(self))) {
+            return completedFuture(false);
+        }
+        return AsyncLoop.all(
+                buckets,
+                bucket ->
+                        hasIndex(gateway, Bucket.CODEC.fromBytes(bucket.value)).thenApply(has -> !has));
+    }
+
+    private static CompletableFuture<Boolean> hasIndex(GatewayStorageLayer gateway, Bucket bucket) {
+        return gateway.buckets()
+                .usage(bucket)
+                .thenApply(usage -> true)
+                .exceptionallyCompose(
+                        FutureFailures.on(StoreException.TableOrBlobNotFound.class, () -> completedFuture(false)));
+    }
+
+    /**
+     * Removes the gateway's SSE-S3 master key if the backup has a different one, so that the backup's key can be
+     * restored. Fails if the gateway has buckets, because their objects may be encrypted with the present key.
+     */
+    private CompletableFuture<Void> removeConflictingKey(GatewayStorageLayer gateway, GatewayMetadataBackup present) {
+        List<Entry> old = in(ENCRYPTION);
+        List<Entry> own = present.in(ENCRYPTION);
+        if (old.isEmpty() || own.isEmpty() || old.equals(own)) {
+            return CompletableFuture.allOf();
+        }
+        if (!present.in(TableSection.BUCKET).isEmpty()) {
+            throw AdminError.INVALID.exception(
+                    "the gateway has another key for SSE-S3 than the backup, and only one can stay:"
+                            + " save the objects of its present buckets, and remove these buckets first");
+        }
+        return gateway.forgetMasterKey();
+    }
+
+    /**
+     * Restores one entry unless it exists, and returns whether it was stored.
+     *
+     * @param ids the IDs of the zone's buckets, which may have been renamed since the backup
+     */
+    private static CompletableFuture<Boolean> restore(GatewayStorageLayer gateway, Entry entry, Set<String> ids) {
+        if (entry.cell.section() == TableSection.USER) {
+            return gateway.users().replace(null, User.CODEC.fromBytes(entry.value));
+        }
+        if (entry.cell.section() == TableSection.BUCKET) {
+            Bucket bucket = Bucket.CODEC.fromBytes(entry.value);
+            return ids.contains(bucket.id())
+                    ? completedFuture(false)
+                    : gateway.buckets().restore(bucket);
+        }
+        if (!entry.row.startsWith(SETTINGS)) {
+            return completedFuture(false);
+        }
+        IamEntityRegistry<?> entities =
+                IamEntityRegistry.ofKind(gateway, entry.row.utf8().substring(SETTINGS.size()));
+        if (entities != null) {
+            return entities.restore(entry.cell.column().utf8(), entry.value.utf8());
+        }
+        return gateway.root().commit(new RowCompareAndSet(entry.row).replace(entry.cell, null, entry.value));
+    }
+
+    /**
+     * Restores the multisite period and this zone's identity atomically. Returns false, and changes nothing, if the
+     * zone already has a realm or the backup has none.
+     */
+    private CompletableFuture<Boolean> restoreRealm(GatewayStorageLayer gateway) {
+        RowCompareAndSet change =
+                new RowCompareAndSet(ZoneConfigStore.ROW).expect(ZoneConfigStore.cell(ZoneConfigStore.PERIOD), null);
+        in(ZoneConfigStore.ROW).forEach(entry -> change.put(entry.cell, entry.value));
+        CellAddress copied = ZoneConfigStore.cell(ZoneConfigStore.COPIED);
+        if (change.values().containsKey(copied)) {
+            // The zone is behind the master of any period now, so its promotion needs the operator's consent.
+            change.put(copied, ZoneJson.write(""));
+        }
+        return change.putsValues() ? gateway.root().commit(change) : completedFuture(false);
+    }
+
+    private List<Entry> in(TableSection section) {
+        return entries.stream().filter(entry -> entry.cell.section() == section).toList();
+    }
+
+    private List<Entry> in(Bytes row) {
+        return entries.stream().filter(entry -> entry.row.equals(row)).toList();
+    }
+
+    @Override
+    public String toString() {
+        return in(TableSection.USER).size() + " users and "
+                + in(TableSection.BUCKET).size() + " buckets of the S3 gateway";
+    }
+}

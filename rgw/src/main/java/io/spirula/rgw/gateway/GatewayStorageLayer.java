@@ -1,0 +1,347 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.message.AccessDeniedLog;
+import io.spirula.rgw.store.CachedTable;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.RowUpdateQueues;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.ThrottledTable;
+import io.spirula.rgw.store.WriteForwardingTable;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.stream.UserThrottle;
+import io.spirula.rgw.stream.WorkerPool;
+import io.spirula.rgw.usage.UsageLog;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entry point to the gateway's storage layer: its users, buckets and objects on one storage driver
+ * ({@link GatewayStore}). Several gateways may share a store. Calls never block and start no threads; their futures
+ * complete on the driver's thread.
+ */
+public final class GatewayStorageLayer {
+    /** The table of users, buckets and settings. */
+    public static final String ROOT = "root";
+
+    /** The name of the gateway's region: the zone group's name on Ceph. */
+    public static final String REGION = "default";
+
+    /** The kind (namespace) of the settings document that holds the SSE-S3 master key. */
+    public static final String ENCRYPTION = "encryption";
+
+    private static final String MASTER_KEY = "master-key";
+    /**
+     * The namespace in the {@link NamedDocumentStore} for gateway-wide settings, such as default quotas, rate limits
+     * and storage classes. Gateways read them once, when they start.
+     */
+    public static final String GLOBAL = "global";
+
+    /** The largest part, and the largest object that is not uploaded in parts. */
+    public static final long MAX_PUT_BYTES = 5L << 30;
+
+    private static final int MAX_GLOBAL = 1000;
+
+    /**
+     * The memory budget for upload buffers is the heap size divided by this number. Downloads, and writes in flight to
+     * the store, need as much memory again.
+     */
+    private static final int HEAP_PER_UPLOADS = 8;
+
+    private final GatewayStore store;
+    private volatile ObjectDataContext data;
+    private volatile long maxPutBytes = MAX_PUT_BYTES;
+    private final CachedTable root;
+    private final IdGenerator names;
+    private final Duration garbageDelay;
+    private final Clock clock;
+    private final UserRegistry users;
+    private final BucketRegistry buckets;
+    private final NamedDocumentStore settings;
+    private volatile MultisiteCallbacks replication;
+    private final EncryptionSettings encryption;
+    private volatile ObjectChangeObserver observer = ObjectChangeObserver.NONE;
+    private final QuotaEnforcer quotas;
+    private final RowUpdateQueues queues = new RowUpdateQueues();
+    private final UsageLog usageLog;
+    private final AccessDeniedLog denials;
+    private final Map<String, String> global;
+
+    private GatewayStorageLayer(
+            GatewayStore store,
+            Clock clock,
+            RandomGenerator random,
+            Duration garbageDelay,
+            EncryptionSettings encryption,
+            Map<String, String> global) {
+        this.store = store;
+        this.data = new ObjectDataContext(
+                store,
+                StorageClassPlacement.of(global),
+                new StreamMemoryBudget(Runtime.getRuntime().maxMemory() / HEAP_PER_UPLOADS),
+                WorkerPool.NONE,
+                new BackgroundTasks(clock));
+        this.clock = clock;
+        this.names = new IdGenerator(clock, random);
+        this.garbageDelay = garbageDelay;
+        this.root = new CachedTable(store.table(ROOT), store.notices(), clock, BucketRegistry::isOnlyListed);
+        this.replication = root::commit;
+        Table routed = new WriteForwardingTable(root, change -> replication.commit(change));
+        this.users = new UserRegistry(routed);
+        this.buckets = new BucketRegistry(store, routed, names, bucket -> replication.checkEmpty(bucket));
+        this.settings = new NamedDocumentStore(routed);
+        this.encryption = encryption;
+        this.global = global;
+        this.denials = new AccessDeniedLog(clock);
+        this.usageLog = new UsageLog(store.table(ROOT), clock);
+        this.quotas = new QuotaEnforcer(
+                users, buckets, clock, Quota.of(global.get(Quota.OF_USER)), Quota.of(global.get(Quota.OF_BUCKET)));
+    }
+
+    /**
+     * Opens the gateway. Creates its first table if the store is new.
+     *
+     * @param garbageDelay the time for which the data of replaced and deleted objects stays, because clients may still
+     *     read it (Ceph's rgw_gc_obj_min_wait)
+     */
+    public static CompletableFuture<GatewayStorageLayer> open(
+            GatewayStore store,
+            Clock clock,
+            RandomGenerator random,
+            Duration garbageDelay,
+            EncryptionSettings encryption) {
+        return store.createTable(ROOT)
+                .thenCompose(x -> new NamedDocumentStore(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL))
+                .thenApply(global -> new GatewayStorageLayer(store, clock, random, garbageDelay, encryption, global));
+    }
+
+    /** Turns on the cache of users, buckets and settings. Short-lived tools leave it off. */
+    public void enableCache() {
+        root.enableCache();
+    }
+
+    /** Computes the MD5 of large uploads on these workers from now on, instead of on the reactor. */
+    public void computeOn(WorkerPool workers) {
+        data = new ObjectDataContext(store, data.placement(), data.memory(), workers, data.background());
+    }
+
+    /** Lowers the maximum size of a single PUT or copy (rgw_max_put_size). */
+    public void limitPuts(long maxBytes) {
+        maxPutBytes = maxBytes;
+    }
+
+    public long maxPutBytes() {
+        return maxPutBytes;
+    }
+
+    public EncryptionSettings encryption() {
+        return encryption;
+    }
+
+    /**
+     * Returns the SSE-S3 master key, which wraps the data keys of objects. Creates the key if no gateway has done so
+     * yet.
+     */
+    public CompletableFuture<DataKey> masterKey() {
+        return settings.find(ENCRYPTION, MASTER_KEY)
+                .thenCompose(stored -> stored != null
+                        ? CompletableFuture.completedFuture(new DataKey(Bytes.ofHex(stored)))
+                        // Another gateway may create the key at the same time, so it is read again in any case.
+                        : settings.replace(ENCRYPTION, MASTER_KEY, null, names.unique() + names.unique())
+                                .thenCompose(created -> masterKey()));
+    }
+
+    /** Removes the SSE-S3 master key. The caller must ensure that no object is encrypted with it. */
+    public CompletableFuture<Void> forgetMasterKey() {
+        return settings.find(ENCRYPTION, MASTER_KEY)
+                .thenCompose(stored -> settings.replace(ENCRYPTION, MASTER_KEY, stored, null))
+                .thenAccept(x -> {});
+    }
+
+    /** Returns a new key for the data of one version. */
+    public DataKey newDataKey() {
+        return new DataKey(Bytes.ofHex(names.unique() + names.unique()));
+    }
+
+    /** Returns a new, active S3 key pair with a random access key of 20 characters and a secret key of 40. */
+    public User.AccessKey newAccessKey() {
+        String access = names.unique().substring(0, 20).toUpperCase(Locale.ROOT);
+        return new User.AccessKey(access, (names.unique() + names.unique()).substring(0, 40), "", true);
+    }
+
+    public UserRegistry users() {
+        return users;
+    }
+
+    /** Returns a view of the bucket registry whose metadata reads and writes pass through a user's throttle. */
+    public BucketRegistry buckets(UserThrottle throttle) {
+        return new BucketRegistry(
+                store, new ThrottledTable(users.table(), throttle), names, bucket -> replication.checkEmpty(bucket));
+    }
+
+    public BucketRegistry buckets() {
+        return buckets;
+    }
+
+    /** Returns the settings of the whole gateway, such as roles and topics. */
+    public NamedDocumentStore settings() {
+        return settings;
+    }
+
+    /**
+     * Returns the store for the gateway's internal documents about a bucket, such as lifecycle progress. They are
+     * removed with the bucket.
+     */
+    public NamedDocumentStore settings(Bucket bucket) {
+        return new NamedDocumentStore(store.table(bucket.table()));
+    }
+
+    /**
+     * Returns the gateway-wide settings by name, such as default quotas, rate limits and storage classes. The values
+     * are those that were stored when this gateway started.
+     */
+    public Map<String, String> global() {
+        return global;
+    }
+
+    /** Returns the storage classes that were defined when this gateway started. */
+    public StorageClassPlacement placement() {
+        return data.placement();
+    }
+
+    /** Fails with a StoreException unless the store can read from a pool. */
+    public CompletableFuture<Void> checkPool(String pool) {
+        return store.blobs(StorageClassPlacement.placeOfPool(pool))
+                .read(names.unique(), 0, 0, 1)
+                .exceptionallyCompose(FutureFailures.on(
+                        StoreException.TableOrBlobNotFound.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
+                .thenAccept(x -> {});
+    }
+
+    /** Returns the runner of background tasks, which logs and counts their failures. */
+    public BackgroundTasks background() {
+        return data.background();
+    }
+
+    /** Returns the number of failures of background work, including that of the storage driver. */
+    public long backgroundFailures() {
+        return background().failures() + store.backgroundFailures();
+    }
+
+    public AccessDeniedLog denials() {
+        return denials;
+    }
+
+    public UsageLog usageLog() {
+        return usageLog;
+    }
+
+    public QuotaEnforcer quotas() {
+        return quotas;
+    }
+
+    /**
+     * Returns the handle for reading and writing a bucket's objects. The handle uses the versioning state in
+     * {@code bucket} and does not reload it.
+     */
+    public BucketObjects objects(Bucket bucket) {
+        return objects(bucket, NotificationEventCause.NONE, null);
+    }
+
+    /**
+     * Returns the objects of a bucket for one request.
+     *
+     * @param cause why the objects change, for observers
+     * @param sender the requesting user; saves the quota check a read if this is the bucket's owner
+     */
+    public BucketObjects objects(Bucket bucket, NotificationEventCause cause, @Nullable User sender) {
+        return objects(bucket, cause, sender, UserThrottle.NONE);
+    }
+
+    /** Returns the objects of a bucket for one request, whose store calls pass through a user's throttle. */
+    public BucketObjects objects(
+            Bucket bucket, NotificationEventCause cause, @Nullable User sender, UserThrottle throttle) {
+        ObjectChangeObserver currentObserver = observer;
+        MultisiteCallbacks zones = replication;
+        BucketIndex index = new BucketIndex(
+                new ThrottledTable(store.table(bucket.table()), throttle),
+                queues.ofTable(bucket.id()),
+                names,
+                garbageDelay,
+                (kind, key, version, change) -> currentObserver.observe(bucket, cause, kind, key, version, change),
+                () -> zones.journal(bucket));
+        return new BucketObjects(data.of(throttle, sender == null), bucket, index, quotas, sender);
+    }
+
+    /** Registers the observer of all changes that this gateway makes. It replaces an earlier one. */
+    public void observe(ObjectChangeObserver next) {
+        observer = next;
+    }
+
+    /**
+     * Connects this gateway to multisite replication, so that its changes of objects and metadata reach the other zones
+     * from now on.
+     */
+    public void replicate(MultisiteCallbacks zones) {
+        replication = zones;
+    }
+
+    public MultisiteCallbacks replication() {
+        return replication;
+    }
+
+    /** Returns the zone group that holds a bucket's objects. */
+    public MultisiteCallbacks.BucketLocation location(Bucket bucket) {
+        return replication.location(bucket);
+    }
+
+    public GatewayStore store() {
+        return store;
+    }
+
+    /**
+     * Returns the table of users, buckets and settings for direct access. Writes through the returned table bypass
+     * multisite replication.
+     */
+    public Table root() {
+        return root;
+    }
+
+    /** Returns the time for which the data of replaced and deleted objects stays. */
+    public Duration garbageDelay() {
+        return garbageDelay;
+    }
+
+    /** Returns a bucket's log of records about object changes, such as undelivered notification events. */
+    public ObjectChangeLog changeLog(Bucket bucket) {
+        return new ObjectChangeLog(store.table(bucket.table()));
+    }
+
+    public GarbageCollector garbageCollector() {
+        return new GarbageCollector(store, buckets, clock);
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    /** Returns 32 random hexadecimal digits. */
+    public String uniqueName() {
+        return names.unique();
+    }
+
+    /** Returns the queues that serialize one kind of work in this gateway, such as writing log objects. */
+    public RowUpdateQueues queues(String kind) {
+        return queues.ofTable(kind);
+    }
+}

@@ -1,0 +1,42 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.rgw.store.BlobStore;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.UserThrottle;
+import io.spirula.rgw.stream.WorkerPool;
+
+/**
+ * The services for reading and writing object data: the storage driver, the placement of storage classes, the memory
+ * budget, the worker threads and the user's throttle.
+ */
+record ObjectDataContext(
+        GatewayStore driver,
+        StorageClassPlacement placement,
+        StreamMemoryBudget memory,
+        WorkerPool workers,
+        BackgroundTasks background,
+        UserThrottle throttle) {
+    ObjectDataContext(
+            GatewayStore driver,
+            StorageClassPlacement placement,
+            StreamMemoryBudget memory,
+            WorkerPool workers,
+            BackgroundTasks background) {
+        this(driver, placement, memory, workers, background, UserThrottle.NONE);
+    }
+
+    /**
+     * Returns a view of these services that charges throttling and buffer memory to one user. All anonymous requests
+     * share one memory account.
+     */
+    ObjectDataContext of(UserThrottle user, boolean anonymous) {
+        return new ObjectDataContext(
+                driver, placement, anonymous ? memory : memory.of(user), workers, background, user);
+    }
+
+    BlobStore blobs(String place) {
+        return driver.blobs(place);
+    }
+}

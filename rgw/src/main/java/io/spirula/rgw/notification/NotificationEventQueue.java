@@ -1,0 +1,432 @@
+package io.spirula.rgw.notification;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.gateway.NotificationEventCause;
+import io.spirula.rgw.gateway.ObjectChangeLog;
+import io.spirula.rgw.gateway.ObjectChangeObserver;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.message.QueryParameters;
+import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.stream.LruMap;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends events to the endpoints of topics, each at least once. An event is stored in the same atomic change as the
+ * version that it reports, and removed when the endpoint has accepted it. The gateway that made the change sends it
+ * immediately. Events that could not be sent, or whose gateway died, are sent by {@link #retry}.
+ */
+public final class NotificationEventQueue implements ObjectChangeObserver {
+    /** The maximum number of events in flight to all endpoints. */
+    private static final int MAX_ACTIVE = 512;
+
+    /**
+     * The maximum total size of the events queued in memory. Further ones stay in the store until the next retry pass.
+     */
+    private static final long MAX_HELD_BYTES = 16 << 20;
+
+    /**
+     * The divisor for one topic's share of {@link #MAX_ACTIVE} and {@link #MAX_HELD_BYTES}. The share keeps a slow
+     * endpoint from delaying the events of other topics.
+     */
+    private static final int SHARES = 16;
+
+    /** All topics of one user together may use 1/OWNER_SHARES of {@link #MAX_ACTIVE} and {@link #MAX_HELD_BYTES}. */
+    private static final int OWNER_SHARES = 4;
+
+    /**
+     * The size limit for the events of one object change. Beyond it, further events omit the object's metadata and
+     * tags.
+     */
+    private static final int MAX_DETAILED_BYTES = 64 << 10;
+
+    /** The time slice for resending the stored events of one bucket in a retry pass. */
+    private static final Duration BUCKET_TIME_SLICE = Duration.ofMinutes(1);
+
+    /**
+     * The time that one retry pass may spend on resending the events of one bucket owner. The pass then skips that
+     * owner's remaining buckets.
+     */
+    private static final Duration OWNER_TIME_SLICE = Duration.ofMinutes(5);
+
+    /** The maximum number of undelivered events stored per bucket. Further ones are discarded. */
+    private static final int MAX_STORED = 100_000;
+
+    private static final int PAGE = 1000;
+    private static final int MAX_PAUSED = 10_000;
+    /** The time for which an endpoint that failed gets no events. */
+    private static final Duration PAUSE = Duration.ofSeconds(30);
+    /** The age below which a retry pass skips an event, because the gateway that created it may still be sending it. */
+    private static final Duration GRACE = Duration.ofMinutes(1);
+    /** The time after which another gateway may take over the retries of a bucket. */
+    private static final Duration LEASE = Duration.ofMinutes(10);
+
+    private static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofDays(1);
+    private static final String KIND = "notification";
+    private static final String NEXT_RETRY = "next-retry";
+
+    /** Sends a document to the endpoint of a topic. Fails unless the endpoint accepts it. */
+    public interface Sender {
+        /**
+         * Sends an event document to a topic's endpoint. The future fails unless the endpoint accepts the event. New
+         * events of a topic are passed in the order of the object changes.
+         *
+         * @param key the key of the object that the event is about
+         */
+        CompletableFuture<Void> send(Topic topic, Bytes key, Bytes document);
+    }
+
+    private record QueuedEvent(ObjectChangeLog log, Bytes key, String name, StoredEvent event) {
+        long bytes() {
+            return 256L + key.size() + event.document().size();
+        }
+    }
+
+    /** The in-memory queue of one topic's events, with its size in bytes and its number of sends in flight. */
+    private static final class TopicQueue {
+        final Queue<QueuedEvent> waiting = new ArrayDeque<>();
+        long bytes;
+        int active;
+    }
+
+    /** The queued bytes and the events in flight of all topics of one user. */
+    private static final class TopicOwnerQueueUsage {
+        long bytes;
+        int active;
+    }
+
+    private record TopicAndOwner(String topic, String owner) {}
+
+    private final GatewayStorageLayer gateway;
+    private final TopicRegistry topics;
+    private final Sender sender;
+    private final Map<TopicAndOwner, TopicQueue> topicQueues = new HashMap<>();
+    private final Map<String, TopicOwnerQueueUsage> loads = new HashMap<>();
+    private final Set<String> held = new HashSet<>();
+    private final Map<String, Instant> paused = new LruMap<>(MAX_PAUSED);
+    /** The names of the events whose delivery has failed most recently, oldest first. */
+    private final LinkedHashSet<String> refused = new LinkedHashSet<>();
+
+    /**
+     * For each topic ARN, a future that completes when the topic's latest event has been handed to the sender. The next
+     * event waits for this future, so events stay in order although the topic's metadata is read asynchronously.
+     */
+    private final Map<String, CompletableFuture<Void>> lastStarts = new HashMap<>();
+
+    private long heldBytes;
+    private int active;
+
+    public NotificationEventQueue(GatewayStorageLayer gateway, Sender sender) {
+        this.gateway = gateway;
+        this.topics = new TopicRegistry(gateway);
+        this.sender = sender;
+    }
+
+    @Override
+    public Runnable observe(
+            Bucket bucket,
+            NotificationEventCause cause,
+            ObjectChangeKind kind,
+            Bytes key,
+            ObjectVersion version,
+            RowCompareAndSet change) {
+        String event = switch (kind) {
+            case CREATED, UPDATED -> cause.event();
+            case REMOVED -> cause.removal() + ":Delete";
+            case MARKED -> cause.removal() + ":DeleteMarkerCreated";
+        };
+        List<QueuedEvent> events = new ArrayList<>();
+        if (!event.isEmpty() && bucket.document(NotificationRule.DOCUMENT) != null) {
+            Instant now = gateway.clock().now();
+            QueryParameters owners = new QueryParameters(bucket.documents().getOrDefault(NotificationRule.OWNERS, ""));
+            Map<String, String> tags = version.tags();
+            int bytes = 0;
+            for (NotificationRule rule : NotificationRule.of(bucket)) {
+                if (rule.matches(event, key.utf8(), version, tags)) {
+                    String id = gateway.uniqueName();
+                    ObjectVersion shown = bytes < MAX_DETAILED_BYTES ? version : version.withoutMetadata();
+                    Bytes document = EventDocument.of(bucket, cause, event, rule.id(), key, shown, now, id);
+                    bytes += document.size();
+                    String arn = topics.arn(rule.topic().account(), rule.topic().resource())
+                            .toString();
+                    StoredEvent stored = new StoredEvent(arn, owners.get(arn, bucket.owner()), now, document);
+                    ObjectChangeLog.add(change, StoredEvent.PREFIX + id, StoredEvent.CODEC.toBytes(stored));
+                    events.add(new QueuedEvent(gateway.changeLog(bucket), key, StoredEvent.PREFIX + id, stored));
+                }
+            }
+        }
+        return () -> events.forEach(this::offer);
+    }
+
+    private void offer(QueuedEvent event) {
+        TopicAndOwner to = new TopicAndOwner(event.event.topic(), event.event.owner());
+        TopicQueue queue = topicQueues.getOrDefault(to, new TopicQueue());
+        TopicOwnerQueueUsage load = loads.getOrDefault(to.owner, new TopicOwnerQueueUsage());
+        boolean mayStart =
+                active < MAX_ACTIVE && load.active < MAX_ACTIVE / OWNER_SHARES && queue.active < MAX_ACTIVE / SHARES;
+        if (heldBytes >= MAX_HELD_BYTES
+                || load.bytes >= MAX_HELD_BYTES / OWNER_SHARES
+                || queue.bytes >= MAX_HELD_BYTES / SHARES
+                || (queue.active == 0 && !mayStart)) {
+            return;
+        }
+        topicQueues.put(to, queue);
+        loads.put(to.owner, load);
+        held.add(event.name);
+        heldBytes += event.bytes();
+        load.bytes += event.bytes();
+        queue.bytes += event.bytes();
+        queue.waiting.add(event);
+        if (mayStart) {
+            active++;
+            load.active++;
+            queue.active++;
+            gateway.background()
+                    .start("send the queued events", () -> AsyncLoop.whileTrue(() -> sendNext(queue, load)), () -> {
+                        active--;
+                        if (--queue.active == 0) {
+                            topicQueues.remove(to);
+                        }
+                        if (--load.active == 0) {
+                            loads.remove(to.owner);
+                        }
+                    });
+        }
+    }
+
+    /** Sends the oldest queued event of a topic. Returns false if its queue is empty. */
+    private CompletableFuture<Boolean> sendNext(TopicQueue queue, TopicOwnerQueueUsage load) {
+        QueuedEvent next = queue.waiting.poll();
+        if (next == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return gateway.background()
+                .run("send an event", () -> send(next, Instant.MAX, new HashMap<>()))
+                .thenApply(x -> {
+                    held.remove(next.name);
+                    heldBytes -= next.bytes();
+                    load.bytes -= next.bytes();
+                    queue.bytes -= next.bytes();
+                    return true;
+                });
+    }
+
+    /**
+     * Sends a notification event, and removes it from the store if the endpoint accepts it.
+     *
+     * @param latest the deadline for sending. After it, the event is only removed if it has expired.
+     * @param lives a cache of the topics' times to live, which saves reading the topic for an event that is not sent
+     */
+    private CompletableFuture<Void> send(QueuedEvent event, Instant latest, Map<String, Duration> lives) {
+        String arn = event.event.topic();
+        Duration known = lives.get(arn);
+        if (known != null && mustWait(arn, latest) && !isExpired(event.event, known)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return withTopic(arn, topic -> {
+            if (topic == null
+                    || !topic.owner().equals(event.event.owner())
+                    || topic.attribute(Topic.ENDPOINT).isEmpty()) {
+                return remove(event);
+            }
+            if (isExpired(event.event, timeToLive(topic))) {
+                return discard(event, "they have outlived their time to live");
+            }
+            if (mustWait(arn, latest)) {
+                lives.put(arn, timeToLive(topic));
+                return CompletableFuture.completedFuture(null);
+            }
+            Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
+            return sender.send(topic, event.key, document)
+                    .handle((x, error) -> noteAnswer(event, error))
+                    .thenCompose(accepted -> accepted ? remove(event) : CompletableFuture.allOf());
+        });
+    }
+
+    /**
+     * Records the outcome of a delivery, and pauses the topic after a failure. Returns whether the endpoint has
+     * accepted the event.
+     */
+    private boolean noteAnswer(QueuedEvent event, @Nullable Throwable error) {
+        String arn = event.event.topic();
+        String task = "send events to " + arn;
+        if (error == null) {
+            paused.remove(arn);
+            gateway.background().succeeded(task);
+            gateway.background().succeeded(keeping(arn));
+            return true;
+        }
+        refused.addLast(event.name);
+        if (refused.size() > PAGE) {
+            refused.removeFirst();
+        }
+        paused.put(arn, gateway.clock().now().plus(PAUSE));
+        gateway.background().failed(task, FutureFailures.text(error));
+        return false;
+    }
+
+    /** Removes an event that was never delivered. */
+    private CompletableFuture<Void> discard(QueuedEvent event, String reason) {
+        gateway.background().failed(keeping(event.event.topic()), reason);
+        return remove(event);
+    }
+
+    private static String keeping(String arn) {
+        return "keep undelivered events for " + arn;
+    }
+
+    private boolean mustWait(String arn, Instant latest) {
+        Instant now = gateway.clock().now();
+        return now.isAfter(latest) || paused.getOrDefault(arn, now).isAfter(now);
+    }
+
+    /**
+     * Reads a topic and passes it to {@code step}. The steps for one topic start in call order, even if the reads
+     * complete out of order.
+     */
+    private CompletableFuture<Void> withTopic(String arn, Function<@Nullable Topic, CompletableFuture<Void>> step) {
+        CompletableFuture<@Nullable Topic> topic = topics.find(java.util.Objects.requireNonNull(Arn.parse(arn)));
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> earlier = lastStarts.put(arn, started);
+        Runnable releaseNext = () -> {
+            lastStarts.remove(arn, started);
+            started.complete(null);
+        };
+        return (earlier == null ? topic : earlier.thenCompose(_ -> topic))
+                .thenCompose(read -> {
+                    CompletableFuture<Void> ended = step.apply(read);
+                    releaseNext.run();
+                    return ended;
+                })
+                .whenComplete((_, _) -> releaseNext.run()); // The topic's lookup or the step may have thrown.
+    }
+
+    private static Duration timeToLive(Topic topic) {
+        String seconds = topic.attribute(Topic.TIME_TO_LIVE);
+        return seconds.matches("[1-9][0-9]{0,8}") ? Duration.ofSeconds(Long.parseLong(seconds)) : DEFAULT_TIME_TO_LIVE;
+    }
+
+    private boolean isExpired(StoredEvent event, Duration life) {
+        return event.time().plus(life).isBefore(gateway.clock().now());
+    }
+
+    private CompletableFuture<Void> remove(QueuedEvent event) {
+        refused.remove(event.name);
+        return event.log.remove(event.key, event.name);
+    }
+
+    /** Sends the events of all buckets that have been stored for a minute or more. */
+    public CompletableFuture<Void> retry() {
+        Map<String, Duration> spent = new HashMap<>();
+        return gateway.buckets()
+                .each(bucket -> bucket.document(NotificationRule.DOCUMENT) == null
+                        ? CompletableFuture.completedFuture(null)
+                        : retry(bucket, spent));
+    }
+
+    /** Resends the stored events of a bucket, unless another gateway holds the lease for that. */
+    private CompletableFuture<Void> retry(Bucket bucket, Map<String, Duration> spentByOwner) {
+        NamedDocumentStore settings = gateway.settings(bucket);
+        Instant now = gateway.clock().now();
+        boolean hasTurn =
+                spentByOwner.getOrDefault(bucket.owner(), Duration.ZERO).compareTo(OWNER_TIME_SLICE) < 0;
+        String lease = now.plus(LEASE).toString();
+        return settings.find(KIND, NEXT_RETRY)
+                .thenCompose(next -> next != null && Instant.parse(next).isAfter(now)
+                        ? CompletableFuture.completedFuture(false)
+                        : settings.replace(KIND, NEXT_RETRY, next, lease))
+                .thenCompose(won -> won
+                        ? new RetryPass(
+                                        gateway.changeLog(bucket),
+                                        now,
+                                        hasTurn ? now.plus(BUCKET_TIME_SLICE) : Instant.MIN)
+                                .run()
+                                .whenComplete((x, error) -> spentByOwner.merge(
+                                        bucket.owner(),
+                                        Duration.between(now, gateway.clock().now()),
+                                        Duration::plus))
+                                .thenCompose(x -> settings.replace(
+                                        KIND,
+                                        NEXT_RETRY,
+                                        lease,
+                                        gateway.clock().now().plus(PAUSE).toString()))
+                                .thenAccept(x -> {})
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    /**
+     * One retry pass over the stored events of a bucket. Events whose delivery has failed before are sent last, because
+     * a failure pauses the topic: an event that is always rejected would otherwise block all later ones.
+     */
+    private final class RetryPass {
+        private static final int WIDTH = MAX_ACTIVE / SHARES;
+
+        private final ObjectChangeLog log;
+        private final Instant start;
+        private final Instant end;
+        private final Map<String, QueuedEvent> refusedBefore = new HashMap<>();
+        private final Map<String, Duration> lives = new LruMap<>(MAX_PAUSED);
+        private Bytes lastKey = Bytes.EMPTY;
+        private String lastName = "";
+        private int stored;
+
+        RetryPass(ObjectChangeLog log, Instant start, Instant end) {
+            this.log = log;
+            this.start = start;
+            this.end = end;
+        }
+
+        CompletableFuture<Void> run() {
+            return AsyncLoop.whileTrue(() -> log.list(lastKey, lastName, PAGE)
+                            .thenCompose(page -> AsyncLoop.each(page.entries(), WIDTH, this::visit)
+                                    .thenApply(x -> page.more())))
+                    .thenApply(x -> refused.stream()
+                            .flatMap(name -> Stream.ofNullable(refusedBefore.get(name)))
+                            .toList())
+                    .thenCompose(last -> AsyncLoop.each(last, WIDTH, event -> send(event, end, lives)));
+        }
+
+        private CompletableFuture<Void> visit(ObjectChangeLog.Entry entry) {
+            lastKey = entry.key();
+            lastName = entry.name();
+            if (!entry.name().startsWith(StoredEvent.PREFIX) || held.contains(entry.name())) {
+                return CompletableFuture.allOf();
+            }
+            QueuedEvent event = new QueuedEvent(
+                    log,
+                    entry.key(),
+                    entry.name(),
+                    StoredEvent.CODEC.fromBytes(entry.value().compact()));
+            if (++stored > MAX_STORED) {
+                return discard(event, "a bucket stores at most " + MAX_STORED + " of them");
+            }
+            if (event.event.time().isAfter(start.minus(GRACE))) {
+                return CompletableFuture.allOf();
+            }
+            if (refused.contains(event.name)) {
+                refusedBefore.put(event.name, event);
+                return CompletableFuture.allOf();
+            }
+            return send(event, end, lives);
+        }
+    }
+}

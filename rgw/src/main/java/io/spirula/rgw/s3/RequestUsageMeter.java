@@ -1,0 +1,193 @@
+package io.spirula.rgw.s3;
+
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.ratelimit.RateLimit;
+import io.spirula.rgw.ratelimit.RateLimiter;
+import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.usage.UsageCounts;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts one request for the performance counters and the usage log, and checks it against the rate limits of its user
+ * and its bucket.
+ */
+final class RequestUsageMeter {
+    private static final String ANONYMOUS = "anonymous";
+    private static final int NOT_FOUND = 404;
+    private static final int FIRST_ERROR = 400;
+
+    private final GatewayStorageLayer gateway;
+    private final RateLimiter limiter;
+    private final boolean log;
+    private final RequestCounters counters;
+    private final long sinceNanos;
+    private final List<RateLimiter.RequestCharge> uses = new ArrayList<>();
+    private long received;
+    private RateLimiter.@Nullable RequestCharge ofOthersBucket;
+    private @Nullable RequestContext call;
+    private String category = "";
+    private final Request request;
+    private @Nullable String signer;
+
+    /**
+     * Starts to meter a request that has just arrived.
+     *
+     * @param log whether to add the request to the usage log
+     */
+    RequestUsageMeter(
+            Request request, GatewayStorageLayer gateway, RateLimiter limiter, boolean log, RequestCounters counters) {
+        this.gateway = gateway;
+        this.limiter = limiter;
+        this.log = log;
+        this.request = request;
+        this.counters = counters;
+        sinceNanos = gateway.clock().nanoTime();
+    }
+
+    /** Returns the request with a body that is counted while it is read. */
+    Request counted() {
+        return request.withBody(counted(request.body(), size -> received += size));
+    }
+
+    private static ByteSource counted(ByteSource source, LongConsumer counter) {
+        return source.through(next -> next.thenApply(piece -> {
+            counter.accept(piece.size());
+            return piece;
+        }));
+    }
+
+    /**
+     * Records the signing user (null if anonymous) and returns the key for fair sharing of the gateway: the IAM
+     * account, the user ID or the client's network.
+     */
+    String identify(@Nullable User user) {
+        signer = user == null ? null : user.id();
+        String name = user == null
+                ? "anonymous " + network(request.peer())
+                : Objects.requireNonNullElse(user.account(), user.id());
+        request.headers().set(Request.SENDER, name);
+        return name;
+    }
+
+    /** Returns an IPv4 address, or the first 64 bits of an IPv6 address, because a host can choose the others. */
+    static String network(String address) {
+        if (address.indexOf(':') < 0) {
+            return address;
+        }
+        try {
+            byte[] bytes = InetAddress.ofLiteral(address.split("%", 2)[0]).getAddress();
+            return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, Long.BYTES));
+        } catch (IllegalArgumentException e) {
+            return address; // A proxy has sent another form.
+        }
+    }
+
+    /** Charges a request to the rate limits of its user and bucket. Fails with SlowDown if either limit is exceeded. */
+    void start(RequestContext started, Route route) {
+        call = started;
+        category = route.category();
+        boolean read = started.request().isRead();
+        User user = started.user();
+        Bucket bucket = started.found();
+        if (user == null) {
+            use(ANONYMOUS, null, ANONYMOUS, read);
+        } else {
+            use("user " + user.id(), user.settings().get(RateLimit.SETTING), "user", read);
+        }
+        User member = started.caller().ownUser();
+        if (member != null && member.account() != null) {
+            RateLimit own = RateLimit.of(member.settings().get(RateLimit.SETTING));
+            if (own.enabled()) {
+                uses.add(limiter.use("user " + member.id(), own, read));
+            }
+        }
+        if (bucket != null) {
+            RateLimiter.RequestCharge ofBucket =
+                    use("bucket " + bucket.id(), bucket.document(RateLimit.SETTING), "bucket", read);
+            ofOthersBucket = started.userId().equals(bucket.owner()) ? null : ofBucket;
+        }
+        Duration delay = uses.stream()
+                .map(RateLimiter.RequestCharge::delay)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+        if (!delay.isZero()) {
+            uses.clear(); // A refused request does not count.
+            throw S3Error.SLOW_DOWN
+                    .exception()
+                    .withHeader(
+                            "retry-after", Long.toString(delay.plusMillis(999).toSeconds()));
+        }
+        uses.forEach(RateLimiter.RequestCharge::start);
+    }
+
+    private RateLimiter.@Nullable RequestCharge use(String name, @Nullable String own, String scope, boolean read) {
+        RateLimit limit = RateLimit.of(own);
+        if (!limit.enabled()) {
+            limit = RateLimit.of(gateway.global().get(RateLimit.SETTING + "-" + scope));
+        }
+        if (!limit.enabled()) {
+            return null;
+        }
+        uses.add(limiter.use(name, limit, read));
+        return uses.getLast();
+    }
+
+    /** Counts the request and returns the response with a body that is counted while it is sent. */
+    Response finish(Response response) {
+        if (response.status() == S3Error.ACCESS_DENIED.status()) {
+            gateway.denials().add(signer, request, category);
+        }
+        counters.add(category, received, response, gateway.clock().nanoTime() - sinceNanos);
+        boolean refused = response.status() >= FIRST_ERROR && response.status() != NOT_FOUND;
+        if (refused && ofOthersBucket != null && uses.remove(ofOthersBucket)) {
+            ofOthersBucket.cancel(); // Strangers must not lock the owner out.
+        }
+        uses.forEach(use -> use.transferred(received));
+        Consumer<UsageCounts> usage = log && call != null ? usage(call, response) : null;
+        call = null; // An unread response must not retain the bucket and policies: no budget covers them.
+        if (usage == null && uses.isEmpty()) {
+            return response;
+        }
+        if (usage != null) {
+            usage.accept(new UsageCounts(0, received, 1, response.status() < FIRST_ERROR ? 1 : 0));
+        }
+        ByteSource body = counted(response.body(), size -> {
+            if (size > 0) {
+                uses.forEach(use -> use.transferred(size));
+                if (usage != null) {
+                    usage.accept(new UsageCounts(size, 0, 0, 0));
+                }
+            }
+        });
+        return new Response(response.status(), response.headers(), body, response.length());
+    }
+
+    /**
+     * Returns a consumer that adds traffic to the usage log of the bucket's owner. As in Ceph, a 404 response is logged
+     * under the bucket name "-".
+     */
+    private Consumer<UsageCounts> usage(RequestContext finished, Response response) {
+        Bucket bucket = finished.found();
+        User user = finished.user();
+        String owner = bucket != null ? bucket.owner() : user != null ? user.id() : ANONYMOUS;
+        boolean missing = bucket == null && !finished.target().isService() && response.status() >= FIRST_ERROR;
+        String name = missing || response.status() == NOT_FOUND
+                ? "-"
+                : finished.target().bucket();
+        return traffic -> gateway.usageLog().add(owner, name, category, traffic);
+    }
+}

@@ -1,0 +1,68 @@
+package io.spirula.rgw.s3;
+
+import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The forwarding headers that the gateway trusts, because all requests come through a reverse proxy that sets them.
+ * Only the last entry of a header is used: the proxy appended it, and the client may have forged the others.
+ *
+ * @param https whether Forwarded and X-Forwarded-Proto tell that the client used TLS (rgw_trust_forwarded_https)
+ * @param addressHeader the header with the client's address; empty if there is none
+ */
+public record TrustedProxyHeaders(boolean https, String addressHeader) {
+    public static final TrustedProxyHeaders NONE = new TrustedProxyHeaders(false, "");
+
+    private static final Pattern ADDRESS = Pattern.compile("[0-9a-f:.]{2,45}");
+    private static final Pattern PROTOCOL = Pattern.compile("(?:^|;) *proto=\"?(\\w+)");
+
+    /** Reads Ceph's options. Its rgw_remote_addr_param names a header as CGI does, such as HTTP_X_FORWARDED_FOR. */
+    public static TrustedProxyHeaders of(boolean https, String addressParameter) {
+        String name = addressParameter.toLowerCase(Locale.ROOT).replace('_', '-');
+        return new TrustedProxyHeaders(https, name.startsWith("http-") ? name.substring("http-".length()) : "");
+    }
+
+    /** Returns the request with the client's address and TLS state taken from the proxy's forwarding headers. */
+    Request original(Request request) {
+        if (equals(NONE)) {
+            return request;
+        }
+        Headers headers = request.headers();
+        String address = last(headers, addressHeader);
+        return new Request(
+                request.method(),
+                request.path(),
+                request.rawQuery(),
+                request.query(),
+                headers,
+                request.body(),
+                ADDRESS.matcher(address).matches() ? address : request.peer(),
+                request.secure() || https && usedTls(headers));
+    }
+
+    /**
+     * Returns whether the forwarding headers say that the client used HTTPS. If both Forwarded and X-Forwarded-Proto
+     * are present, both must say so, because the proxy may set only one and pass on a forged other one.
+     */
+    private static boolean usedTls(Headers headers) {
+        List<String> protocols = new ArrayList<>();
+        if (headers.has("x-forwarded-proto")) {
+            protocols.add(last(headers, "x-forwarded-proto"));
+        }
+        Matcher forwarded = PROTOCOL.matcher(last(headers, "forwarded"));
+        while (forwarded.find()) {
+            protocols.add(forwarded.group(1));
+        }
+        return !protocols.isEmpty() && protocols.stream().allMatch("https"::equals);
+    }
+
+    private static String last(Headers headers, String name) {
+        String list = String.join(",", headers.all(name));
+        return list.substring(list.lastIndexOf(',') + 1).strip().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,173 @@
+package io.spirula.rgw.admin;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.IamEntityRegistry;
+import io.spirula.rgw.iam.IamGroup;
+import io.spirula.rgw.iam.IdentityPolicies;
+import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.zone.Period;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.ZoneConfigStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class GatewayMetadataBackupTest {
+    private final S3Fixture s3 = new S3Fixture();
+
+    private GatewayMetadataBackup take() {
+        GatewayMetadataBackup backup =
+                GatewayMetadataBackup.take(s3.gateway.root()).join();
+        return GatewayMetadataBackup.CODEC.fromBytes(GatewayMetadataBackup.CODEC.toBytes(backup));
+    }
+
+    private static ZoneConfigStore zone(S3Fixture of) {
+        return new ZoneConfigStore(of.store.table(GatewayStorageLayer.ROOT));
+    }
+
+    private static void join(S3Fixture gateway, String zone) {
+        zone(gateway)
+                .put(ZoneConfigStore.PERIOD, Period.first("r", "earth", "p"))
+                .join();
+        zone(gateway)
+                .put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity(zone, "key", "secret"))
+                .join();
+    }
+
+    @Test
+    void aRestoreAddsWhatIsMissingAndReplacesNothing() {
+        List.of("/again", "/versioned", "/renamed", "/removed").forEach(bucket -> s3.send("PUT", bucket));
+        User carol = s3.user("carol");
+        GatewayMetadataBackup backup = take();
+        s3.gateway.users().replace(carol, null).join();
+        s3.gateway.users().update("bob", bob -> bob.withSuspended(true)).join();
+        s3.send("DELETE", "/removed");
+        s3.gateway.garbageCollector().collect(true).join();
+        s3.send("DELETE", "/again");
+        s3.send("PUT", "/again");
+        s3.send("PUT", "/again/key");
+        s3.sendAs(
+                "alice",
+                "PUT",
+                "/versioned?versioning",
+                "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+        Bucket old = requireNonNull(s3.gateway.buckets().find("", "renamed").join());
+        s3.gateway
+                .buckets()
+                .move(old, old.moved(new User("alice", "Alice"), "new"))
+                .join();
+
+        assertThat(backup.restore(s3.gateway).join()).hasToString("1 users and 1 buckets of the S3 gateway");
+
+        assertThat(s3.send("GET", "/again/key").status()).isEqualTo(200);
+        assertThat(s3.send("GET", "/versioned?versioning").body()).contains("Enabled");
+        assertThat(s3.gateway.buckets().owned("alice", "", 10).join())
+                .containsExactly("again", "new", "removed", "versioned");
+        assertThat(s3.send("PUT", "/removed/key").status()).isEqualTo(200);
+        assertThat(s3.sendAs("carol", "GET", "/", "").status()).isEqualTo(200);
+        assertThat(s3.sendAs("bob", "GET", "/", "").status()).isEqualTo(403);
+    }
+
+    @Test
+    void aKeyThatObjectsMayNeedIsNotReplaced() {
+        s3.gateway.masterKey().join();
+        GatewayMetadataBackup backup = take();
+        var before = s3.gateway
+                .settings()
+                .list(GatewayStorageLayer.ENCRYPTION, "", 1)
+                .join();
+        s3.gateway.forgetMasterKey().join();
+        s3.gateway.masterKey().join();
+        s3.send("PUT", "/newer");
+
+        assertThatThrownBy(() -> backup.restore(s3.gateway).join()).hasMessageContaining("another key for SSE-S3");
+
+        s3.send("DELETE", "/newer");
+        backup.restore(s3.gateway).join();
+        assertThat(s3.gateway
+                        .settings()
+                        .list(GatewayStorageLayer.ENCRYPTION, "", 1)
+                        .join())
+                .isEqualTo(before);
+    }
+
+    @Test
+    void onlyAZoneWithoutARealmGetsTheIdentityInTheBackup() {
+        join(s3, "east");
+        GatewayMetadataBackup backup = take();
+        S3Fixture west = new S3Fixture();
+        join(west, "west");
+        S3Fixture fresh = new S3Fixture();
+
+        backup.restore(west.gateway).join();
+        backup.restore(fresh.gateway).join();
+
+        assertThat(zone(west).membership().join().self().id()).isEqualTo("west");
+        assertThat(zone(fresh).membership().join())
+                .isEqualTo(zone(s3).membership().join());
+    }
+
+    @Test
+    void aGroupIsRestoredWithItsNameOrNotAtAll() {
+        IamEntityRegistry<IamGroup> groups = IamEntityRegistry.groups(s3.gateway);
+        IamGroup replaced = groups.create(group("1", "replaced")).join();
+        IamGroup removed = groups.create(group("2", "removed")).join();
+        groups.create(group("3", "old")).join();
+        GatewayMetadataBackup backup = take();
+        groups.remove(replaced).join();
+        groups.remove(removed).join();
+        IamGroup renamed =
+                groups.update("3", group -> group.withName("/", "new")).join();
+        IamGroup successor = groups.create(group("4", "replaced")).join();
+
+        backup.restore(s3.gateway).join();
+
+        assertThat(groups.find(replaced.id()).join()).isNull();
+        assertThat(groups.list("account").join()).containsExactly(renamed, removed, successor);
+    }
+
+    private static IamGroup group(String id, String name) {
+        return new IamGroup(id, "account", "/", name, 0, IdentityPolicies.NONE);
+    }
+
+    @Test
+    void aZoneThatHasLostItsRecordsFindsItsObjectsButHasNotCaughtUp() {
+        s3.send("PUT", "/bucket");
+        s3.sendAs("alice", "PUT", "/bucket/key", "data");
+        join(s3, "west");
+        zone(s3).put(ZoneConfigStore.COPIED, "p").join();
+        GatewayMetadataBackup backup = take();
+        s3.store.dropTable(GatewayStorageLayer.ROOT).join();
+        GatewayStorageLayer restarted = GatewayStorageLayer.open(
+                        s3.store, s3.gateway.clock(), new Random(2), Duration.ZERO, s3.gateway.encryption())
+                .join();
+
+        assertThat(backup.restore(restarted).join().toString()).contains("1 buckets");
+
+        assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo("data");
+        assertThat(zone(s3).find(ZoneConfigStore.COPIED, String.class).join())
+                .isNotNull()
+                .isNotEqualTo("p");
+    }
+
+    @Test
+    void aClusterWithoutTheIndexesIsNotTheZoneOfTheBackup() {
+        List.of("/gone", "/kept").forEach(bucket -> s3.send("PUT", bucket));
+        GatewayStorageLayer other = new S3Fixture().gateway;
+        assertThat(take().isOfAnotherZone(other).join()).isFalse();
+        join(s3, "east");
+        GatewayMetadataBackup backup = take();
+        s3.send("DELETE", "/gone");
+        s3.gateway.garbageCollector().collect(true).join();
+
+        assertThat(backup.isOfAnotherZone(s3.gateway).join()).isFalse();
+        assertThat(backup.isOfAnotherZone(other).join()).isTrue();
+    }
+}
