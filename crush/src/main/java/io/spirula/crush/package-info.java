@@ -8,7 +8,7 @@
  * CrushMap map = CrushMap.decode(Files.readAllBytes(path));            // ceph osd getcrushmap -o path
  * CrushMap same = CrushCompiler.compile(CrushDecompiler.decompile(map), "map.txt");
  *
- * CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
+ * CrushEditor editor = new CrushEditor(InitialCrushMap.of(0));
  * for (int osd = 0; osd < 12; osd++) {
  *     editor.insertItem(osd, 1.0f, "osd." + osd, Map.of("host", "host" + osd / 3, "root", "default"), true);
  * }

@@ -69,7 +69,7 @@ public final class Inode implements Journal.Journalable {
 
     public final long ino;
 
-    // The fields of the stored record. FsNamespace and InodeCache keep the non-private ones consistent.
+    // The fields of the stored record. NamespaceMutator and InodeCache keep the non-private ones consistent.
     private InodeAttributes attributes;
     OldInodeOrDentryVersions history;
     List<ParentDentry> links = List.of();

@@ -4,8 +4,8 @@ import io.spirula.common.format.Formatter;
 import io.spirula.crush.DumpFormatter;
 
 /**
- * Passes a CRUSH map's dump to a formatter: {@code new CrushDump(map, new CrushDumpSink(f)).all()} writes {@code ceph
- * osd crush dump}.
+ * Passes a CRUSH map's dump to a formatter: {@code new CrushDump(map, new CrushDumpFormatterAdapter(f)).all()} writes
+ * {@code ceph osd crush dump}.
  */
 public record CrushDumpFormatterAdapter(Formatter formatter) implements DumpFormatter {
     @Override

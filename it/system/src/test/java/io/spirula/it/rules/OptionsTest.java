@@ -19,7 +19,7 @@ class OptionsTest {
 
     @Test
     void everySettingIsRead() throws IOException {
-        // DaemonOptions passes this one on as the argument --monmap.
+        // DaemonCommandLine passes this one on as the argument --monmap.
         Set<String> used = new HashSet<>(Set.of("MONMAP"));
         for (Path file : SourceFiles.sources(CHECKOUT)) {
             if (file.toString().contains("/src/main/java/") && !file.startsWith(CHECKOUT.resolve("it"))) {

@@ -3,8 +3,8 @@
  *
  * <pre>{@code
  * NettyReactor reactor = NettyReactor.start("client");
- * ClientAuth auth = new ClientAuth(AuthSettings.defaults(EntityType.CLIENT), EntityName.client("admin"),
- *         Keyring.load(path), ClientAuth.CLIENT_SERVICES, random, reactor.clock());
+ * CephxClientAuthenticator auth = new ClientAuth(AuthSettings.defaults(EntityType.CLIENT), EntityName.client("admin"),
+ *         Keyring.load(path), CephxClientAuthenticator.CLIENT_SERVICES, random, reactor.clock());
  * Messenger messenger = new NettyMessenger(
  *         reactor, new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null, random,
  *         MessageRegistry.CLIENTS);
@@ -28,12 +28,12 @@
  * // MAuth over a session: server.renew(connection.authenticated(), payload)
  * }</pre>
  *
- * An OSD. Its ClientAuth logs in at the monitors and fetches the rotating keys, by which the OSD checks its clients'
- * tickets:
+ * An OSD. Its CephxClientAuthenticator logs in at the monitors and fetches the rotating keys, by which the OSD checks
+ * its clients' tickets:
  *
  * <pre>{@code
  * AuthSettings settings = AuthSettings.defaults(EntityType.OSD);
- * ClientAuth auth = new ClientAuth(settings, EntityName.parse("osd.0"), keyring,
+ * CephxClientAuthenticator auth = new ClientAuth(settings, EntityName.parse("osd.0"), keyring,
  *         List.of(EntityType.MON, EntityType.OSD, EntityType.MGR), random, reactor.clock());
  * AuthServer server = new ServiceAuthServer(settings, auth.rotatingKeys(), random);
  * Messenger messenger = new NettyMessenger(
