@@ -61,6 +61,7 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     private final RandomGenerator random;
     private final Supplier<KeyTypePolicy> policy;
     private final KeyServer keyServer;
+    private final QuorumLink quorum;
     private SortedMap<EntityName, EntityAuth> entities = new TreeMap<>();
     private final String self;
     private long maxGlobalId;
@@ -68,8 +69,6 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     private long lastGlobalId;
 
     private long lastOwnGlobalId;
-    private Runnable wantsGlobalIds = () -> {};
-    private BooleanSupplier serving = () -> true;
     private boolean started;
     /** The uncommitted changes to auth entries, by entity name. An empty value means that the entity is removed. */
     private final TreeMap<EntityName, Optional<EntityAuth>> pendingEntities = new TreeMap<>();
@@ -89,6 +88,15 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     }
 
     /**
+     * What the authentication service needs from the quorum.
+     *
+     * @param isInQuorum tests whether this monitor is in the quorum. A monitor outside the quorum authenticates no
+     *     clients, so that they try another monitor.
+     * @param requestGlobalIds asks the leader to reserve more global ids for this monitor
+     */
+    public record QuorumLink(BooleanSupplier isInQuorum, Runnable requestGlobalIds) {}
+
+    /**
      * Creates the monitor's authentication service.
      *
      * @param self the name of this monitor
@@ -102,14 +110,15 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
             RandomGenerator random,
             Supplier<TicketLifetimes> times,
             Supplier<KeyTypePolicy> policy,
-            Keyring initialKeyring) {
-
+            Keyring initialKeyring,
+            QuorumLink quorum) {
         super(PREFIX, store);
         this.self = self;
         this.clock = clock;
         this.random = random;
         this.initialKeyring = initialKeyring;
         this.policy = policy;
+        this.quorum = quorum;
         keyServer = new KeyServer(this::committed, times, policy, random, clock);
     }
 
@@ -237,11 +246,6 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
         }
     }
 
-    /** Sets the listener that is called when this monitor needs more global ids. */
-    public void wantsGlobalIds(Runnable listener) {
-        wantsGlobalIds = listener;
-    }
-
     public boolean needsGlobalIds() {
         return lastOwnGlobalId - lastGlobalId < GLOBAL_ID_PREALLOC / 2;
     }
@@ -263,23 +267,15 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
         return lastGlobalId;
     }
 
-    /**
-     * Sets the test for whether this monitor is in the quorum. A monitor outside the quorum authenticates no clients,
-     * so that they try another monitor.
-     */
-    public void serves(BooleanSupplier whether) {
-        serving = whether;
-    }
-
     @Override
     public boolean isServing() {
-        return serving.getAsBoolean();
+        return quorum.isInQuorum().getAsBoolean();
     }
 
     @Override
     public long assign() {
         if (needsGlobalIds()) {
-            wantsGlobalIds.run();
+            quorum.requestGlobalIds().run();
         }
         return lastGlobalId >= lastOwnGlobalId ? 0 : ++lastGlobalId;
     }

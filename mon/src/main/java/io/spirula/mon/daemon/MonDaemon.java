@@ -36,6 +36,7 @@ import io.spirula.common.message.mon.LogAck;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.quorum.MonGlobalId;
+import io.spirula.common.message.quorum.MonPaxos;
 import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.common.mgrlink.MonToMgrInterface;
 import io.spirula.common.msgr.LocalAddresses;
@@ -158,6 +159,7 @@ public final class MonDaemon {
     private final EmbeddedManagerHost manager;
     private final Monitor monitor;
     private final PeerMonitorDispatcher peers;
+    private final PeerMonitorConnections reach;
     private final QuorumMembership membership;
     private final TimeCheck timeCheck;
     private final CommandTable adminTable;
@@ -198,7 +200,9 @@ public final class MonDaemon {
         EntityName self = new EntityName(EntityType.MON, name);
 
         monmap = new MonmapService(store, clock, sessions, initialMap);
-        osdmap = new OsdmapService(store, clock, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock));
+        var trimLimits = new OsdmapService.TrimLimits(this::minLastEpochClean, () -> config.get(MON_MIN_OSDMAP_EPOCHS));
+        osdmap = new OsdmapService(
+                store, clock, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock), trimLimits);
         auth = new AuthService(
                 name,
                 store,
@@ -206,17 +210,20 @@ public final class MonDaemon {
                 env.random(),
                 ConfigDerivedValue.of(config, TicketLifetimes::of),
                 () -> monmap.map().keyPolicy(),
-                initialKeyring);
+                initialKeyring,
+                new AuthService.QuorumLink(this::isInQuorum, this::askForGlobalIds));
         mgrmap = new MgrmapService(store, clock, sessions);
         mdsmap = new MdsmapService(store, clock, config, sessions, osdmap);
         ConfigKeyService configKeys = new ConfigKeyService(store, sessions);
         options = new ConfigService(store, configKeys, sessions, clock, osdmap::map, List.of(config, managerConfig));
         options.preload();
+        var leader = new LogService.LeaderLink(this::isInQuorum, this::submitLog);
         log = new LogService(
-                store, reactor, fsid, sessions, self, () -> monmap.map().rank(name), addrs, config);
+                store, reactor, fsid, sessions, self, () -> monmap.map().rank(name), addrs, config, leader);
         HealthMutes healthMutes = new HealthMutes(store, clock, log);
         all = List.of(monmap, osdmap, auth, mgrmap, mdsmap, options, configKeys, healthMutes, log);
-        paxos = new PaxosDriver(store, env.committer(), reactor, PaxosSettings.of(config));
+        var paxosPeers = new PaxosDriver.PeerLink(this::sendPaxos, sessions::report, sessions::reported);
+        paxos = new PaxosDriver(store, env.committer(), reactor, PaxosSettings.of(config), paxosPeers);
         proposals = new PaxosProposalQueue(paxos, reactor, all);
         reports = new ManagerReportCache(reactor, this::requestReport, osdmap::created);
         health = new HealthService(osdmap, mgrmap, reports, log, healthMutes, config, clock);
@@ -235,7 +242,7 @@ public final class MonDaemon {
                 new MonAuthClient(settings, new EntityName(EntityType.MON, ""), auth.keyServer(), env.random());
         EntityId id = new EntityId(EntityType.MON, initialMap.rank(name));
         messenger = env.messengers().make(id, MESSENGERS, authClient, authServer);
-        PeerMonitorConnections reach = new PeerMonitorConnections(messenger, monmap::map);
+        reach = new PeerMonitorConnections(messenger, monmap::map);
         membership = new QuorumMembership(
                 name,
                 addrs,
@@ -254,8 +261,6 @@ public final class MonDaemon {
                 .filter(a -> initialMap.rank(a) < 0)
                 .toList());
         timeCheck = new TimeCheck(reactor, reach::send, () -> config.get(MON_CLOCK_DRIFT_ALLOWED));
-        paxos.sendWith(reach::send);
-        paxos.tellWithLeases(sessions::report, sessions::reported);
         paxos.listen(proposals, membership::bootstrap);
         Supplier<QuorumStatus> quorum = membership::status;
         Supplier<TimeCheck.SkewsAndLatencies> clocks = timeCheck::status;
@@ -344,12 +349,8 @@ public final class MonDaemon {
         osdmap.listen(map -> messenger.requireFeatures(map.requiredFeatures()));
         osdmap.listen(map -> options.crushMapChanged());
 
-        osdmap.trimUpTo(() -> reports.digest().minLastEpochClean(), () -> config.get(MON_MIN_OSDMAP_EPOCHS));
-        log.joins(() -> membership.state().isInQuorum(), this::submitLog);
         mapLogger = new ClusterMapLogger(monmap, osdmap, mdsmap, mgrmap, log, health, proposals);
         configReport = new MgrConfigReportEncoder(config);
-        auth.wantsGlobalIds(this::askForGlobalIds);
-        auth.serves(() -> membership.state().isInQuorum());
         health.addChecks(new QuorumHealth(name, monmap, monitorConfigs, quorum, clocks, config)::check);
         monmap.listen(() -> reactor.execute(() -> membership.bootstrap("the monitor map changed")));
     }
@@ -540,6 +541,18 @@ public final class MonDaemon {
         }
     }
 
+    private boolean isInQuorum() {
+        return membership.state().isInQuorum();
+    }
+
+    private long minLastEpochClean() {
+        return reports.digest().minLastEpochClean();
+    }
+
+    private void sendPaxos(int rank, MonPaxos message) {
+        reach.send(rank, message);
+    }
+
     /** Passes this monitor's entries for the cluster log to the leader. */
     private void submitLog(LogMessage lines, Consumer<LogAck> acknowledge) {
         if (proposals.isLeading()) {
@@ -604,7 +617,7 @@ public final class MonDaemon {
         timer.set(untilTick(), this::tick);
         monitor.tick();
         long lease = PaxosSettings.of(env.config()).lease().toNanos();
-        if (!membership.state().isInQuorum() && env.clock().nanoTime() - leftNanos > 2 * lease) {
+        if (!isInQuorum() && env.clock().nanoTime() - leftNanos > 2 * lease) {
             monitor.dropSessions();
         }
         if (proposals.isLeading()) {

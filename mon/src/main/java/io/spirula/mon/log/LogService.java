@@ -71,6 +71,7 @@ public final class LogService extends PaxosService implements ClusterLog {
     private final Clock clock;
     private final Uuid fsid;
     private final MonSessionMap sessions;
+    private final LeaderLink leader;
     private final ClusterLogClient own;
     private final ArrayDeque<LogEntry> entries = new ArrayDeque<>();
     /**
@@ -82,8 +83,14 @@ public final class LogService extends PaxosService implements ClusterLog {
     private List<LogEntry> pending = new ArrayList<>();
     private long loadedTo;
     private long characters;
-    private BooleanSupplier inQuorum = () -> false;
-    private BiConsumer<LogMessage, Consumer<LogAck>> toLeader = (lines, acknowledge) -> {};
+
+    /**
+     * The way in which this monitor sends its own log entries to the leader.
+     *
+     * @param submit sends entries to the leader. If this monitor is the leader, {@code submit} passes the
+     *     acknowledgement to the given callback after the commit; otherwise the acknowledgement arrives as a message.
+     */
+    public record LeaderLink(BooleanSupplier isInQuorum, BiConsumer<LogMessage, Consumer<LogAck>> submit) {}
 
     /** The identity of a log entry. Ceph: LogEntryKey. */
     private record LogEntryKey(EntityId rank, Instant stamp, long sequence) {
@@ -100,12 +107,14 @@ public final class LogService extends PaxosService implements ClusterLog {
             EntityName self,
             IntSupplier rank,
             EntityAddrs addrs,
-            Config config) {
+            Config config,
+            LeaderLink leader) {
         super("logm", store);
         this.config = config;
         clock = reactor.clock();
         this.fsid = fsid;
         this.sessions = sessions;
+        this.leader = leader;
         own = client(self, () -> new EntityId(EntityType.MON, rank.getAsInt()), () -> addrs, reactor);
     }
 
@@ -117,7 +126,7 @@ public final class LogService extends PaxosService implements ClusterLog {
                 new ClusterLogClient(name, rank, addrs, reactor, Duration.ZERO, new ClusterLogClient.MonChannel() {
                     @Override
                     public boolean hasSession() {
-                        return inQuorum.getAsBoolean();
+                        return leader.isInQuorum().getAsBoolean();
                     }
 
                     @Override
@@ -127,22 +136,11 @@ public final class LogService extends PaxosService implements ClusterLog {
 
                     @Override
                     public void send(Message lines) {
-                        toLeader.accept((LogMessage) lines, Objects.requireNonNull(self.get())::acknowledged);
+                        leader.submit().accept((LogMessage) lines, Objects.requireNonNull(self.get())::acknowledged);
                     }
                 });
         self.set(client);
         return client;
-    }
-
-    /**
-     * Sets how this monitor sends its own log entries to the leader. Must be called once, before anything is logged.
-     *
-     * @param submit sends entries to the leader. If this monitor is the leader, {@code submit} passes the
-     *     acknowledgement to the given callback after the commit; otherwise the acknowledgement arrives as a message.
-     */
-    public void joins(BooleanSupplier isInQuorum, BiConsumer<LogMessage, Consumer<LogAck>> submit) {
-        inQuorum = isInQuorum;
-        toLeader = submit;
     }
 
     @Override

@@ -92,9 +92,16 @@ public final class OsdmapService extends PaxosService {
     /** The unused snapshot ids, by pool, that the next OSD map epoch records as purged. See {@link #skipSnap}. */
     private final TreeMap<Long, IntervalSet> skippedSnaps = new TreeMap<>();
 
-    private LongSupplier trimFloor = () -> 0;
-    private LongSupplier epochsKept = () -> 500;
+    private final TrimLimits trimLimits;
     private final List<Consumer<OsdMap>> listeners = new ArrayList<>();
+
+    /**
+     * The limits for the removal of old maps.
+     *
+     * @param oldestNeeded returns the oldest epoch that a placement group still needs
+     * @param epochsKept returns the minimum number of epochs to keep (mon_min_osdmap_epochs)
+     */
+    public record TrimLimits(LongSupplier oldestNeeded, LongSupplier epochsKept) {}
 
     /**
      * Creates the service that keeps the OSD map.
@@ -106,37 +113,28 @@ public final class OsdmapService extends PaxosService {
             Clock clock,
             Uuid fsid,
             MonSessionMap sessions,
-            Supplier<OsdMapIncremental> firstIncrement) {
+            Supplier<OsdMapIncremental> firstIncrement,
+            TrimLimits trimLimits) {
         super(PREFIX, store);
         this.clock = clock;
         this.fsid = fsid;
         this.sessions = sessions;
         this.firstIncrement = firstIncrement;
+        this.trimLimits = trimLimits;
         purgedSnaps = new PurgedSnaps(store);
         blocklistExpiryTimes = new BlocklistExpiryTimes(store);
         map = OsdMap.empty(fsid);
         pending = OsdMapIncremental.after(map);
     }
 
-    /**
-     * Enables the removal of old maps, and sets the function that returns the oldest epoch that a placement group still
-     * needs.
-     *
-     * @param kept the minimum number of epochs to keep (mon_min_osdmap_epochs)
-     */
-    public void trimUpTo(LongSupplier oldestNeeded, LongSupplier kept) {
-        trimFloor = oldestNeeded;
-        epochsKept = kept;
-    }
-
     @Override
     protected long versionsKept() {
-        return epochsKept.getAsLong();
+        return trimLimits.epochsKept().getAsLong();
     }
 
     @Override
     protected long trimFloor() {
-        return trimFloor.getAsLong();
+        return trimLimits.oldestNeeded().getAsLong();
     }
 
     /** Adds a listener that is called with every new map after its commit. */

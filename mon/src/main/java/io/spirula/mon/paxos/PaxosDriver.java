@@ -36,17 +36,25 @@ public final class PaxosDriver {
         default void readable() {}
     }
 
+    /**
+     * The link to the other monitors. A peon attaches a report on its client sessions to each lease acknowledgement.
+     *
+     * @param send sends a message to the monitor of a rank
+     * @param ownReport encodes this monitor's report while it is a peon
+     * @param peonReported receives a peon's rank and report while this monitor is the leader
+     */
+    public record PeerLink(
+            BiConsumer<Integer, MonPaxos> send, Supplier<Bytes> ownReport, BiConsumer<Integer, Bytes> peonReported) {}
+
     private final PaxosCounters counters = new PaxosCounters();
     private final Paxos paxos;
     private final AsyncStoreCommitter committer;
     private final Reactor reactor;
+    private final PeerLink peers;
     private final ArrayDeque<PaxosEvent> queue = new ArrayDeque<>();
     private final Map<PaxosEvent.TimeoutKind, Reactor.Timer> timers = new EnumMap<>(PaxosEvent.TimeoutKind.class);
     private Listener listener = new Listener() {};
     private Consumer<String> whenFailed = why -> {};
-    private BiConsumer<Integer, MonPaxos> sender = (rank, message) -> {};
-    private Supplier<Bytes> ownFeatures = () -> Bytes.EMPTY;
-    private BiConsumer<Integer, Bytes> heardFeatures = (rank, features) -> {};
     /**
      * The election epoch that incoming Paxos messages must carry. Outgoing messages carry {@link #sendingEpoch}, which
      * lags behind while the event that starts a new epoch is still queued.
@@ -66,10 +74,16 @@ public final class PaxosDriver {
     private int proposing;
     private boolean stopped;
 
-    public PaxosDriver(KeyValueStore store, AsyncStoreCommitter committer, Reactor reactor, PaxosSettings settings) {
+    public PaxosDriver(
+            KeyValueStore store,
+            AsyncStoreCommitter committer,
+            Reactor reactor,
+            PaxosSettings settings,
+            PeerLink peers) {
         paxos = new Paxos(store, reactor.clock(), settings);
         this.committer = committer;
         this.reactor = reactor;
+        this.peers = peers;
     }
 
     public PaxosCounters counters() {
@@ -90,23 +104,12 @@ public final class PaxosDriver {
         whenFailed = failed;
     }
 
-    public void sendWith(BiConsumer<Integer, MonPaxos> with) {
-        sender = with;
-    }
-
-    /**
-     * Sets the callbacks for the report on client sessions that a peon attaches to each lease acknowledgement.
-     *
-     * @param own encodes this monitor's report while it is a peon
-     * @param heard receives a peon's rank and report while this monitor is the leader
-     */
-    public void tellWithLeases(Supplier<Bytes> own, BiConsumer<Integer, Bytes> heard) {
-        ownFeatures = own;
-        heardFeatures = heard;
-    }
-
     private void send(int rank, MonPaxos message) {
-        sender.accept(rank, message.op() == MonPaxos.LEASE_ACK ? message.withFeatureMap(ownFeatures.get()) : message);
+        boolean hasReport = message.op() == MonPaxos.LEASE_ACK;
+        peers.send()
+                .accept(
+                        rank,
+                        hasReport ? message.withFeatureMap(peers.ownReport().get()) : message);
     }
 
     /** Starts as the leader after this monitor has won an election. */
@@ -142,7 +145,7 @@ public final class PaxosDriver {
     public void receive(int from, MonPaxos message) {
         if (message.epoch() == epoch && epoch != 0) {
             if (message.op() == MonPaxos.LEASE_ACK) {
-                heardFeatures.accept(from, message.featureMap());
+                peers.peonReported().accept(from, message.featureMap());
             }
             on(new PaxosEvent.Received(from, PaxosMessageCodec.fromWire(message), PaxosMessageCodec.stamps(message)));
         }

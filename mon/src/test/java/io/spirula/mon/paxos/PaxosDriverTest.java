@@ -2,6 +2,7 @@ package io.spirula.mon.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import java.time.Duration;
@@ -28,8 +29,8 @@ class PaxosDriverTest {
                     writes.add(durable);
                 },
                 reactor,
-                SETTINGS);
-        driver.sendWith((rank, message) -> told.add(rank));
+                SETTINGS,
+                new PaxosDriver.PeerLink((rank, message) -> told.add(rank), () -> Bytes.EMPTY, (rank, report) -> {}));
         driver.lead(2, 0, new TreeSet<>(List.of(0, 1)), 2);
         return driver;
     }

@@ -2,6 +2,7 @@ package io.spirula.mon.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosSettings;
@@ -23,7 +24,8 @@ class PaxosProposalQueueTest {
                 reactor.execute(durable);
             },
             reactor,
-            new PaxosSettings(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(10)));
+            new PaxosSettings(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(10)),
+            new PaxosDriver.PeerLink((rank, message) -> {}, () -> Bytes.EMPTY, (rank, report) -> {}));
     private final PaxosProposalQueue proposals = new PaxosProposalQueue(paxos, reactor, List.of());
 
     @Test
