@@ -406,7 +406,7 @@ public final class MgrDaemon implements MonToMgrInterface {
             reports.services()
                     .expire(Duration.ofMillis(Math.round(1000 * context.config().get(MGR_SERVICE_BEACON_GRACE))));
             if (!monitor.isCommittingInBackground()) {
-                modules.forEach(ManagerModule::tick);
+                modules.tick();
             }
         }
     }

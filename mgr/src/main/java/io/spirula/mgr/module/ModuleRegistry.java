@@ -64,6 +64,18 @@ public final class ModuleRegistry {
         modules.forEach((name, module) -> guarded(name, () -> call.accept(module)));
     }
 
+    /**
+     * Ticks the running modules, and removes the URLs of the failed ones from the MgrMap. The removal happens here
+     * because a module may fail while the manager cannot commit. Must be called only while the manager is active.
+     */
+    public void tick() {
+        forEach(ManagerModule::tick);
+        for (String name : failures.keySet()) {
+            monitor.publishService(name, "");
+            monitor.commitInBackground(name);
+        }
+    }
+
     private void guarded(String name, Runnable task) {
         if (failures.containsKey(name)) {
             return;

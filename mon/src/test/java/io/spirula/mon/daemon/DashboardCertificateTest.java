@@ -91,4 +91,20 @@ class DashboardCertificateTest {
 
         assertThat(servicesAfterATick()).contains("https://");
     }
+
+    @Test
+    void theUrlOfAFailedModuleIsWithdrawnUntilTheModuleRunsAgain() {
+        enable();
+        assertThat(servicesAfterATick()).contains("https://");
+
+        // No command accepts this value. The dashboard throws because it is no number.
+        mon.managerConfig().set("mgr/dashboard/ssl_server_port", "planted");
+        String services = servicesAfterATick();
+        assertThat(run("{'prefix':'health'}")).contains("Module 'dashboard' has failed");
+        assertThat(services).isEqualTo("{}\n");
+
+        mon.managerConfig().set("mgr/dashboard/ssl_server_port", "0");
+        run("{'prefix':'mgr fail'}");
+        assertThat(servicesAfterATick()).contains("https://");
+    }
 }

@@ -56,6 +56,7 @@ final class TestMonitor {
     Dispatcher manager = (c, m) -> {};
     private final ModuleClientFactories clients;
     private @Nullable MgrDaemon mgr;
+    private @Nullable Config managerConfig;
     MonDaemon daemon;
     /** The features that the monitor requires of its peers. */
     long requiredFeatures;
@@ -126,7 +127,12 @@ final class TestMonitor {
                 (self, options, client, server) -> new FakeMessenger(false),
                 clients);
         mgr = new MgrDaemon(env, link, context);
+        managerConfig = context.config();
         return mgr;
+    }
+
+    Config managerConfig() {
+        return Objects.requireNonNull(managerConfig);
     }
 
     MgrDaemon mgr() {
