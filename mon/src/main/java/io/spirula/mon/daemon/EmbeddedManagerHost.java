@@ -35,8 +35,11 @@ import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.service.PaxosProposalQueue;
+import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,6 +50,17 @@ import java.util.function.Supplier;
  * daemons and clients see the manager as a separate daemon, {@code mgr.x}. Ceph: MgrMonitor.
  */
 final class EmbeddedManagerHost {
+    /**
+     * The time without a report after which the manager's commands fail. The limit is not on a command's duration: a
+     * command may wait for OSDs or metadata servers for longer, and the manager sends reports meanwhile.
+     */
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
+
+    private static final CommandHandlerResult TIMED_OUT = CommandHandlerResult.refused(
+            Errno.ETIMEDOUT, "the manager does not answer; the command may still take effect");
+    private static final CommandHandlerResult NOT_RUN =
+            CommandHandlerResult.refused(Errno.ETIMEDOUT, "the manager does not answer; the command was not run");
+
     private final String monitor;
     private final Reactor reactor;
     private final Config config;
@@ -64,6 +78,10 @@ final class EmbeddedManagerHost {
     private final MonToMgrInterface manager;
     private final ManagerClientCommandHandler clients;
     private final ClusterLogClient managerLog;
+
+    /** The commands of the current term that the manager has not answered. */
+    private final Set<PendingCommand> pending = new LinkedHashSet<>();
+
     private EntityAddrs addrs = EntityAddrs.NONE;
     private MonitorStateSnapshot.ManagerRole role = MonitorStateSnapshot.ManagerRole.STANDBY;
     private boolean leading;
@@ -150,6 +168,7 @@ final class EmbeddedManagerHost {
         if (leading) {
             leading = false;
             term++;
+            pending.clear();
             become(MonitorStateSnapshot.ManagerRole.PAUSED);
         }
     }
@@ -200,18 +219,44 @@ final class EmbeddedManagerHost {
         managerLog.log(level, text, LogEntry.AUDIT);
     }
 
-    /** Passes a command to the manager. {@code reply} is called on the monitor's reactor. */
+    /** Passes a command to the manager, unless it hangs. {@code reply} is called on the monitor's reactor. */
     void run(CommandInvocation call, Predicate<Map<String, String>> allowed, Consumer<CommandHandlerResult> reply) {
         // Commands run only after the recovery, and those that have waited for it come before the call of activate.
         become(leading ? MonitorStateSnapshot.ManagerRole.ACTIVE : role);
-        long startedInTerm = term;
-        Consumer<CommandHandlerResult> answer = outcome -> {
+        if (reports.isSilentFor(SILENCE_MAX)) {
+            reply.accept(NOT_RUN);
+            return;
+        }
+        PendingCommand command = new PendingCommand(reply);
+        pending.add(command);
+        manager.run(call, allowed, outcome -> post(() -> command.answer(outcome)));
+    }
+
+    /** A command that the manager has received. Its sender gets at most one answer. */
+    private final class PendingCommand {
+        private final Consumer<CommandHandlerResult> reply;
+        private final long startedInTerm = term;
+        private boolean answered;
+
+        PendingCommand(Consumer<CommandHandlerResult> reply) {
+            this.reply = reply;
+        }
+
+        void answer(CommandHandlerResult outcome) {
+            pending.remove(this);
             // A command that an election has interrupted runs again, and its sender must get that answer.
-            if (term == startedInTerm || outcome.result() != -Errno.EAGAIN) {
+            if (!answered && (term == startedInTerm || outcome.result() != -Errno.EAGAIN)) {
+                answered = true;
                 reply.accept(outcome);
             }
-        };
-        manager.run(call, allowed, outcome -> post(() -> answer.accept(outcome)));
+        }
+    }
+
+    /** Fails the commands that wait for a manager that hangs. */
+    void tick() {
+        if (reports.isSilentFor(SILENCE_MAX)) {
+            List.copyOf(pending).forEach(command -> command.answer(TIMED_OUT));
+        }
     }
 
     /** Asks the manager for a report. The reply comes on the monitor's reactor. */

@@ -616,6 +616,7 @@ public final class MonDaemon {
         }
         timer.set(untilTick(), this::tick);
         monitor.tick();
+        manager.tick();
         long lease = PaxosSettings.of(env.config()).lease().toNanos();
         if (!isInQuorum() && env.clock().nanoTime() - leftNanos > 2 * lease) {
             monitor.dropSessions();

@@ -91,7 +91,12 @@ public final class ManagerReportCache {
 
     /** Returns whether the manager has not answered for so long that its report no longer describes the cluster. */
     public boolean isOverdue() {
-        return active && late && reactor.clock().nanoTime() - requestedNanos > GRACE.toNanos();
+        return isSilentFor(GRACE);
+    }
+
+    /** Returns whether the active manager has left a request for a report unanswered for longer than {@code time}. */
+    public boolean isSilentFor(Duration time) {
+        return active && late && reactor.clock().nanoTime() - requestedNanos > time.toNanos();
     }
 
     /** Starts to accept the manager's reports, because this monitor has become the leader. */

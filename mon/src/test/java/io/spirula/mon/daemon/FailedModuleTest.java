@@ -78,4 +78,15 @@ class FailedModuleTest {
         assertThat(run("{'prefix':'crash ls'}").result()).isZero();
         assertThat(health()).doesNotContain("MGR_MODULE_ERROR");
     }
+
+    @Test
+    void aCommandMayTakeLongWhileTheManagerAnswersTheMonitor() {
+        isBroken = false; // The backend never completes a call.
+        run("{'prefix':'osd pool create','pool':'p'}");
+        int answers = mon.admin.sent(MonCommandAck.class).size();
+        run("{'prefix':'rbd task add remove','image_spec':'p/disk'}");
+        mon.pass(Duration.ofMinutes(5));
+
+        assertThat(mon.admin.sent(MonCommandAck.class)).hasSize(answers);
+    }
 }

@@ -149,4 +149,33 @@ class UnreliableManagerTest {
 
         assertThat(run("{'prefix':'health'}").output().utf8()).contains("the manager has failed");
     }
+
+    @Test
+    void aCommandThatWaitsForAHungManagerFailsOnceAndMayStillTakeEffect() {
+        mon.stallManager();
+        run(PURGE);
+        int answers = mon.admin.sent(MonCommandAck.class).size();
+        mon.pass(Duration.ofSeconds(110));
+        assertThat(mon.admin.sent(MonCommandAck.class)).hasSize(answers);
+
+        mon.pass(Duration.ofSeconds(30));
+        MonCommandAck answer = mon.admin.last(MonCommandAck.class);
+        assertThat(answer.result()).isEqualTo(-Errno.ETIMEDOUT);
+        assertThat(answer.text()).contains("the manager does not answer", "may still take effect");
+
+        mon.resumeManager();
+        assertThat(mon.daemon.osdmap().map().exists(1)).isFalse();
+        assertThat(mon.admin.sent(MonCommandAck.class)).hasSize(answers + 1);
+    }
+
+    @Test
+    void aManagerThatIsKnownToHangGetsNoFurtherCommandsUntilItAnswers() {
+        mon.stallManager();
+        mon.pass(Duration.ofSeconds(140));
+        assertThat(run(PURGE).text()).contains("the manager does not answer", "was not run");
+
+        mon.resumeManager();
+        assertThat(mon.daemon.osdmap().map().exists(1)).isTrue();
+        assertThat(run("{'prefix':'crash ls'}").result()).isZero();
+    }
 }
