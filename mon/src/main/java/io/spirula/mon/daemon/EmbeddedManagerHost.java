@@ -40,6 +40,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -61,6 +63,9 @@ final class EmbeddedManagerHost {
     private static final CommandHandlerResult NOT_RUN =
             CommandHandlerResult.refused(Errno.ETIMEDOUT, "the manager does not answer; the command was not run");
 
+    /** The most reports, log entries and reads of the manager that may wait for the monitor's reactor. */
+    static final int OFFERED_MAX = 10_000;
+
     private final String monitor;
     private final Reactor reactor;
     private final Config config;
@@ -78,6 +83,8 @@ final class EmbeddedManagerHost {
     private final MonToMgrInterface manager;
     private final ManagerClientCommandHandler clients;
     private final ClusterLogClient managerLog;
+    private final AtomicInteger offered = new AtomicInteger();
+    private final AtomicLong dropped = new AtomicLong();
 
     /** The commands of the current term that the manager has not answered. */
     private final Set<PendingCommand> pending = new LinkedHashSet<>();
@@ -252,8 +259,12 @@ final class EmbeddedManagerHost {
         }
     }
 
-    /** Fails the commands that wait for a manager that hangs. */
+    /** Fails the commands that wait for a manager that hangs, and logs how many of its calls were dropped. */
     void tick() {
+        long lost = dropped.getAndSet(0);
+        if (lost > 0) {
+            log.warn("The monitor was too busy and has dropped " + lost + " of the manager's calls");
+        }
         if (reports.isSilentFor(SILENCE_MAX)) {
             List.copyOf(pending).forEach(command -> command.answer(TIMED_OUT));
         }
@@ -281,6 +292,22 @@ final class EmbeddedManagerHost {
     }
 
     /**
+     * Posts a task, or drops it if too many are waiting. Changes, commands and replies are never dropped; the manager's
+     * limits on requests in flight bound their number.
+     */
+    private void offer(Runnable task) {
+        if (offered.get() >= OFFERED_MAX) {
+            dropped.incrementAndGet();
+            return;
+        }
+        offered.incrementAndGet();
+        post(() -> {
+            offered.decrementAndGet();
+            task.run();
+        });
+    }
+
+    /**
      * The link through which the manager calls the monitor. Each call is handed from the manager's thread to the
      * monitor's reactor.
      */
@@ -296,7 +323,7 @@ final class EmbeddedManagerHost {
 
         @Override
         public void report(ManagerReport report) {
-            post(() -> reports.received(report));
+            offer(() -> reports.received(report));
         }
 
         @Override
@@ -322,32 +349,32 @@ final class EmbeddedManagerHost {
 
         @Override
         public void denied(CommandInvocation.Caller sender, String request) {
-            post(() -> commands.denied(sender, request));
+            offer(() -> commands.denied(sender, request));
         }
 
         @Override
         public void charge(EntityName key, long nanos) {
-            post(() -> commands.queue().chargeTime(key, nanos));
+            offer(() -> commands.queue().chargeTime(key, nanos));
         }
 
         @Override
         public void log(LogEntry.Level level, String channel, String text) {
-            post(() -> managerLog.log(level, text, channel));
+            offer(() -> managerLog.log(level, text, channel));
         }
 
         @Override
         public void readLog(String channel, int count, Consumer<List<LogEntry>> reply) {
-            post(() -> reply.accept(log.last(count, LogEntry.Level.DEBUG.code(), channel, MonCaps.ALL)));
+            offer(() -> reply.accept(log.last(count, LogEntry.Level.DEBUG.code(), channel, MonCaps.ALL)));
         }
 
         @Override
         public void readMonStatus(Consumer<Json> reply) {
-            post(() -> reply.accept(monStatus.get()));
+            offer(() -> reply.accept(monStatus.get()));
         }
 
         @Override
         public void readCounters(Consumer<List<PerfCounterSample>> reply) {
-            post(() -> reply.accept(counters.read(PerfCounters.SHOWN)));
+            offer(() -> reply.accept(counters.read(PerfCounters.SHOWN)));
         }
     }
 }

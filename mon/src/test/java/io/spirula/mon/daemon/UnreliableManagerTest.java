@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -177,5 +178,21 @@ class UnreliableManagerTest {
         mon.resumeManager();
         assertThat(mon.daemon.osdmap().map().exists(1)).isTrue();
         assertThat(run("{'prefix':'crash ls'}").result()).isZero();
+    }
+
+    @Test
+    void aManagerCannotQueueCallsForTheMonitorWithoutLimit() {
+        AtomicInteger answers = new AtomicInteger();
+        Runnable read = () -> mon.mgr().store().monitor().readLog("audit", 1, entries -> answers.incrementAndGet());
+        for (int i = 0; i < EmbeddedManagerHost.OFFERED_MAX + 3; i++) {
+            read.run();
+        }
+        mon.pass(Duration.ofSeconds(6));
+        assertThat(answers).hasValue(EmbeddedManagerHost.OFFERED_MAX);
+        assertThat(run("{'prefix':'log last'}").output().utf8()).contains("has dropped 3 of the manager's calls");
+
+        read.run();
+        mon.reactor.settle();
+        assertThat(answers).hasValue(EmbeddedManagerHost.OFFERED_MAX + 1);
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  *
  * <p>Callbacks run on the monitor's reactor. Before the reply to a request, the manager receives a
  * {@link MonitorStateSnapshot} that contains the request's changes. Requests that are in flight when the monitor stops
- * being the leader may never be answered.
+ * being the leader may never be answered. A monitor that lags far behind drops reports, log entries, charges and reads.
  */
 public interface MgrToMonInterface {
     /** The fixed global id that every manager uses. The monitors assign only higher ids to clients. */
