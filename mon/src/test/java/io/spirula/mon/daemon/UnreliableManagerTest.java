@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -148,5 +149,50 @@ class UnreliableManagerTest {
         mon.toManager(osd, new PgStatsReport(0, null, OsdStat.ZERO, pgs, 1, Map.of()));
 
         assertThat(run("{'prefix':'health'}").output().utf8()).contains("the manager has failed");
+    }
+
+    @Test
+    void aCommandThatWaitsForAHungManagerFailsOnceAndMayStillTakeEffect() {
+        mon.stallManager();
+        run(PURGE);
+        int answers = mon.admin.sent(MonCommandAck.class).size();
+        mon.pass(Duration.ofSeconds(110));
+        assertThat(mon.admin.sent(MonCommandAck.class)).hasSize(answers);
+
+        mon.pass(Duration.ofSeconds(30));
+        MonCommandAck answer = mon.admin.last(MonCommandAck.class);
+        assertThat(answer.result()).isEqualTo(-Errno.ETIMEDOUT);
+        assertThat(answer.text()).contains("the manager does not answer", "may still take effect");
+
+        mon.resumeManager();
+        assertThat(mon.daemon.osdmap().map().exists(1)).isFalse();
+        assertThat(mon.admin.sent(MonCommandAck.class)).hasSize(answers + 1);
+    }
+
+    @Test
+    void aManagerThatIsKnownToHangGetsNoFurtherCommandsUntilItAnswers() {
+        mon.stallManager();
+        mon.pass(Duration.ofSeconds(140));
+        assertThat(run(PURGE).text()).contains("the manager does not answer", "was not run");
+
+        mon.resumeManager();
+        assertThat(mon.daemon.osdmap().map().exists(1)).isTrue();
+        assertThat(run("{'prefix':'crash ls'}").result()).isZero();
+    }
+
+    @Test
+    void aManagerCannotQueueCallsForTheMonitorWithoutLimit() {
+        AtomicInteger answers = new AtomicInteger();
+        Runnable read = () -> mon.mgr().store().monitor().readLog("audit", 1, entries -> answers.incrementAndGet());
+        for (int i = 0; i < EmbeddedManagerHost.OFFERED_MAX + 3; i++) {
+            read.run();
+        }
+        mon.pass(Duration.ofSeconds(6));
+        assertThat(answers).hasValue(EmbeddedManagerHost.OFFERED_MAX);
+        assertThat(run("{'prefix':'log last'}").output().utf8()).contains("has dropped 3 of the manager's calls");
+
+        read.run();
+        mon.reactor.settle();
+        assertThat(answers).hasValue(EmbeddedManagerHost.OFFERED_MAX + 1);
     }
 }
