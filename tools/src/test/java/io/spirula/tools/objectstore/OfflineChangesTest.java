@@ -3,6 +3,7 @@ package io.spirula.tools.objectstore;
 import static io.spirula.tools.ObjectContents.read;
 import static io.spirula.tools.ObjectContents.sample;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
@@ -127,7 +128,9 @@ class OfflineChangesTest {
         tool("--op", "import", "--file", file.toString()).ok();
 
         assertThat(contents(data)).isEqualTo(original);
-        assertThat(original.get(log()).omap()).as("the compared log").hasSizeGreaterThan(10);
+        assertThat(requireNonNull(original.get(log())).omap())
+                .as("the compared log")
+                .hasSizeGreaterThan(10);
         tool("--op", "fsck").ok();
         cluster.whileOsdRuns(() -> {
             assertThat(read(io, "large")).isEqualTo(LARGE);
