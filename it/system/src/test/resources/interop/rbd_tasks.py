@@ -156,7 +156,7 @@ class World:
                         detail = subprocess.check_output(['rados', '-p', name, 'listomapkeys', entry.key]) != b''
                     else:
                         detail = sorted(self.plain(key) for key in keys(io, entry.key))
-                    found.add(self.plain('%s %s/%s %s' % (name[5:], entry.nspace, entry.key, detail)))
+                    found.add(self.plain('%s %s/%s %s' % (name[len(self.name):], entry.nspace, entry.key, detail)))
         pools = json.loads(mon('osd dump', format='json'))['pools']
         return found | {'snap_seq %d' % p['snap_seq'] for p in pools if p['pool_name'] == self.name}
 
