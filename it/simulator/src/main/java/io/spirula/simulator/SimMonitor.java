@@ -126,7 +126,7 @@ public final class SimMonitor {
         }
     }
 
-    /** Lets the simulation go on after an exception in this monitor's manager, for tests that plant one. */
+    /** Keeps an exception in this monitor's manager from failing the run, for tests that plant one. */
     public void tolerateManagerFailures() {
         toleratesManagerFailures = true;
     }

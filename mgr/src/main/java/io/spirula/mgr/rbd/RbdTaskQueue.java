@@ -300,7 +300,7 @@ final class RbdTaskQueue {
         return result;
     }
 
-    /** When a future completes, runs an action on the reactor with its error, or with null after a success. */
+    /** Runs an action on the reactor when a future completes, with its error, or with null after a success. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action gets the error
     private void when(CompletableFuture<?> future, Consumer<@Nullable Throwable> action) {
         future.whenComplete((value, error) -> reactor.execute(() -> {

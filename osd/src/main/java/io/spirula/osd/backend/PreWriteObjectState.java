@@ -58,7 +58,7 @@ record PreWriteObjectState(long size, SortedMap<Bytes, Bytes> attributes, Sorted
         });
     }
 
-    /** How a write uses an object: as the source of a clone, by changing it, or by replacing it. */
+    /** The role of an object in a write: the source of a clone, changed, or replaced. */
     private enum ObjectRoleInWrite {
         CLONED,
         CHANGED,

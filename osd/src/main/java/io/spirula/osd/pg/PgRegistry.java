@@ -210,7 +210,7 @@ public final class PgRegistry {
         }
     }
 
-    /** Lets all PGs act on the newest OSD map, after the last map of a batch. */
+    /** Activates the newest OSD map in all PGs, after the last map of a batch. */
     public void activateMap() {
         List.copyOf(pgs.values()).forEach(PlacementGroup::activateMap);
     }

@@ -30,7 +30,7 @@ public final class RecoveryThrottle {
         boolean isForced();
     }
 
-    /** How long after the last client request the OSD still counts as having client load. */
+    /** The time after the last client request for which the OSD still counts as having client load. */
     private static final Duration RECENTLY = Duration.ofSeconds(1);
     /**
      * The time after which a round (a batch of objects recovered between two pauses) ends even if some objects are

@@ -35,7 +35,7 @@ public final class FairScheduler {
      */
     private static final long WAIVED_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /** How long a user counts as active after its last request. */
+    /** The time for which a user counts as active after its last request. */
     private static final long PRESENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int IN_FLIGHT_BYTES = 8 << 20;

@@ -50,7 +50,7 @@ abstract class TableSimulation {
     /** The highest number that is known to have been in each of some rows that all clients increment. */
     final long[] numbers = new long[8];
 
-    /** Lets a call run whose outcome does not matter. A failure that is not the store's fails the test. */
+    /** Ignores a call's result. A failure that is not the store's fails the test. */
     void inBackground(CompletableFuture<?> call) {
         Futures.expectSuccess(
                 call.thenAccept(x -> {})
