@@ -351,6 +351,10 @@ final class PgPeeringData {
             @Override
             public void diverged(ObjectId object, List<PgLogEntry> entries) {
                 out.diverged().put(object, entries);
+                PgLogEntry first = entries.getFirst();
+                List<EVersion> versions =
+                        entries.stream().map(PgLogEntry::version).toList();
+                log.undone().add(object, versions, first.isClone() ? EVersion.ZERO : first.priorVersion());
             }
 
             @Override

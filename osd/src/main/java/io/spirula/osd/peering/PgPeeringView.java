@@ -376,6 +376,7 @@ public final class PgPeeringView {
      */
     public void recoveredLocally(ObjectId object, EVersion version, Transaction transaction) {
         core.missing.got(object, version);
+        core.log.undone().recovered(object, version);
         core.unfound.forgetPartlyIntact(core.self, object);
         if (core.missing.isEmpty()) {
             core.updateInfoFromLog();

@@ -4,14 +4,20 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgShard;
+import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.peering.ActingSetThresholds;
 import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
+import io.spirula.osd.peering.PgPeeringView;
+import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.pglog.UndoneWrites;
+import io.spirula.osd.recovery.BackfillInterval;
 import io.spirula.osd.recovery.PushedObjectWriter;
 import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 
 /** Creates new placement groups and loads stored ones. {@link PgMapAdvancer} creates those that split off others. */
@@ -88,9 +94,29 @@ record PgFactory(OsdServicesForPg host) {
         PgPeering peering = PgPeering.load(shard(id), host.store(), stored, map, env(id));
         Transaction leftovers = new Transaction();
         PushedObjectWriter.removeLeftovers(host.store(), CollectionId.of(id), leftovers);
+        removeUndoneWrites(id, peering.members(), leftovers);
         if (!leftovers.isEmpty()) {
             host.store().submit(leftovers, () -> {});
         }
         return PlacementGroup.begin(id, host, peering, map);
+    }
+
+    /** Removes the objects in which an {@linkplain UndoneWrites undone write} is back, so that they are recovered. */
+    private void removeUndoneWrites(ShardPgId id, PgPeeringView members, Transaction transaction) {
+        PgLog log = members.log();
+        log.undone().objects().forEach((object, versions) -> {
+            EVersion stored = BackfillInterval.of(host.store(), members.collection(), object);
+            EVersion current = log.latest(object) == null ? versions.current() : log.versionOf(object);
+            if (stored.equals(current) || !versions.undone().contains(stored)) {
+                return;
+            }
+            host.clusterLog()
+                    .error(id + " copy of " + object + " has the undone write " + stored + ", will be replaced");
+            transaction.add(members.collection(), new ObjectChange.Remove(object));
+            if (!current.equals(EVersion.ZERO)
+                    && object.compareTo(members.info().lastBackfill()) <= 0) {
+                members.markMissingLocally(object, current, transaction);
+            }
+        });
     }
 }

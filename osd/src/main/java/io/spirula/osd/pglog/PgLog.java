@@ -88,6 +88,7 @@ public final class PgLog {
     private final PgMetaObject meta;
     private final Supplier<Limits> limits;
     private final EcRollbackRecords rollbacks;
+    private final UndoneWrites undone;
     private final ArrayDeque<PgLogEntry> entries = new ArrayDeque<>();
     private final PgLogIndex index = new PgLogIndex(entries);
     private final LinkedHashMap<ReqId, PgLogDup> dups = new LinkedHashMap<>();
@@ -121,6 +122,7 @@ public final class PgLog {
         this.meta = meta;
         this.limits = limits;
         rollbacks = new EcRollbackRecords(meta);
+        undone = new UndoneWrites(meta);
     }
 
     /** Creates a log in memory from another OSD's, for comparison. */
@@ -136,6 +138,10 @@ public final class PgLog {
     /** Returns the rollback records of the newest writes; empty in a replicated PG. */
     public EcRollbackRecords rollbacks() {
         return rollbacks;
+    }
+
+    public UndoneWrites undone() {
+        return undone;
     }
 
     /** Returns the shard id of the PG that this log belongs to; negative in a replicated PG. */
@@ -266,6 +272,9 @@ public final class PgLog {
     public void trim(EVersion to) {
         if (to.compareTo(tail) <= 0) {
             return;
+        }
+        if (!undone.objects().isEmpty()) {
+            entries.stream().takeWhile(e -> e.version().compareTo(to) <= 0).forEach(undone::trimmed);
         }
         retire(to);
         if (tail.compareTo(to) < 0 && to.compareTo(head) <= 0) {
@@ -543,6 +552,7 @@ public final class PgLog {
         index.reset();
         child.index.reset();
         rollbacks.splitInto(child.rollbacks, moves);
+        undone.moveTo(child.undone, moves);
         child.head = head;
         child.tail = tail;
         child.meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
@@ -568,6 +578,7 @@ public final class PgLog {
         List<PgLogDup> all = new ArrayList<>(dups.values());
         for (PgLog source : sources) {
             source.trim(source.head);
+            source.undone.moveTo(undone, _ -> true);
             all.addAll(source.dups.values());
         }
         all.sort(Comparator.comparing(PgLogDup::version));
@@ -605,6 +616,8 @@ public final class PgLog {
                     rollbacks.load(key, value);
                 } else if (key.equals(EcRollbackRecords.SETTLED_KEY)) {
                     rollbacks.loadSettled(value);
+                } else if (key.startsWith(UndoneWrites.PREFIX)) {
+                    undone.load(key, value);
                 } else if (key.equals(ENTRY_LIST_KEY)) {
                     new Decoder(value).list(in -> in.get(PgLogEntry.CODEC)).forEach(entry -> {
                         entries.addLast(entry);

@@ -22,8 +22,10 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -37,6 +39,16 @@ import org.slf4j.LoggerFactory;
  */
 final class PushReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(PushReceiver.class);
+
+    /**
+     * The state of this OSD's store that matters for the pushes of a message.
+     *
+     * @param bases the bases of incremental pushes that this OSD has
+     * @param divergent the versions of the objects that backfill replaces with older ones
+     */
+    private record LocalCopies(Set<IncrementalPushBase> bases, Map<ObjectId, EVersion> divergent) {
+        static final LocalCopies NONE = new LocalCopies(Set.of(), Map.of());
+    }
 
     private final PgContext pg;
     private final RecoveryDriver driver;
@@ -72,8 +84,8 @@ final class PushReceiver {
         List<ObjectChange.Write> writes = new ArrayList<>();
         message.pushes().forEach(this::requireValid);
         message.pushes().forEach(push -> writes.addAll(PushedObjectWriter.writes(push, push.object())));
-        stage(message.pushes(), writes, (staged, bases) -> {
-            take(message, staged, bases);
+        stage(message.pushes(), writes, (staged, here) -> {
+            take(message, staged, here);
             driver.proceed();
         });
     }
@@ -90,28 +102,29 @@ final class PushReceiver {
     }
 
     /**
-     * Writes the pushed data to the disk ahead of its transaction ({@link ObjectStore#stage}), and checks which bases
-     * of incremental pushes this OSD has. Passes both results to {@code ready}, unless the interval ends first.
+     * Writes the pushed data to the disk ahead of its transaction ({@link ObjectStore#stage}), and looks at this OSD's
+     * copies of the objects. Passes both results to {@code ready}, unless the interval ends first.
      */
     private void stage(
             List<PushOp> pushes,
             List<ObjectChange.Write> writes,
-            BiConsumer<ObjectStore.StagedWrites, Set<IncrementalPushBase>> ready) {
+            BiConsumer<ObjectStore.StagedWrites, LocalCopies> ready) {
         int interval = pg.interval();
         Runnable submitted = driver.space.claim(pushes);
         pushes.forEach(push -> PooledBuffer.retain(push.data()));
-        Supplier<Set<IncrementalPushBase>> check = () -> pg.isStillIn(interval) ? basesHere(pushes) : Set.of();
-        BiConsumer<ObjectStore.StagedWrites, Set<IncrementalPushBase>> checked = (staged, bases) -> {
+        Supplier<LocalCopies> check = () ->
+                pg.isStillIn(interval) ? new LocalCopies(basesHere(pushes), divergentHere(pushes)) : LocalCopies.NONE;
+        BiConsumer<ObjectStore.StagedWrites, LocalCopies> checked = (staged, here) -> {
             try (staged) {
                 if (pg.isStillIn(interval)) {
-                    ready.accept(staged, bases);
+                    ready.accept(staged, here);
                 }
             } finally {
                 submitted.run();
                 pushes.forEach(push -> PooledBuffer.release(push.data()));
             }
         };
-        pg.store().stage(writes, staged -> pg.store().lookUp(check, bases -> checked.accept(staged, bases)));
+        pg.store().stage(writes, staged -> pg.store().lookUp(check, here -> checked.accept(staged, here)));
     }
 
     private Set<IncrementalPushBase> basesHere(List<PushOp> pushes) {
@@ -124,6 +137,18 @@ final class PushReceiver {
             }
         }
         return here;
+    }
+
+    /** Finds the divergent writes of a backfill target. Peering could not, because the logs did not overlap. */
+    private Map<ObjectId, EVersion> divergentHere(List<PushOp> pushes) {
+        Map<ObjectId, EVersion> divergent = new HashMap<>();
+        for (PushOp push : members().info().isIncomplete() ? pushes : List.<PushOp>of()) {
+            EVersion stored = BackfillInterval.of(pg.store(), pg.collection(), push.object());
+            if (stored.compareTo(push.version()) > 0) {
+                divergent.put(push.object(), stored);
+            }
+        }
+        return divergent;
     }
 
     /**
@@ -149,15 +174,15 @@ final class PushReceiver {
         });
     }
 
-    private void take(OsdPgPush message, ObjectStore.StagedWrites staged, Set<IncrementalPushBase> bases) {
+    private void take(OsdPgPush message, ObjectStore.StagedWrites staged, LocalCopies here) {
         RecoveryPlan plan = driver.currentPlan();
         if (pg.isPrimary()) {
             if (plan != null) {
-                takePulled(plan, message, staged, bases);
+                takePulled(plan, message, staged, here.bases);
             }
             return;
         }
-        takePushed(message, staged, bases);
+        takePushed(message, staged, here);
         if (message.repair()) {
             message.pushes().forEach(push -> repaired.run());
         }
@@ -192,12 +217,12 @@ final class PushReceiver {
     }
 
     /** Stores the objects that a replica receives from its primary. */
-    private void takePushed(OsdPgPush message, ObjectStore.StagedWrites staged, Set<IncrementalPushBase> bases) {
+    private void takePushed(OsdPgPush message, ObjectStore.StagedWrites staged, LocalCopies here) {
         Transaction transaction = new Transaction().use(staged).follow(pg.collection());
         List<PushReplyOp> replies = new ArrayList<>();
         List<ObjectId> whole = new ArrayList<>();
         for (PushOp push : message.pushes()) {
-            if (lacksBase(push, bases, whole)) {
+            if (lacksBase(push, here.bases, whole)) {
                 replies.add(new PushReplyOp(push.object(), true));
                 continue;
             }
@@ -206,6 +231,10 @@ final class PushReceiver {
                 replies.add(new PushReplyOp(push.object(), false));
             }
             if (result == PushedObjectWriter.ChunkResult.WHOLE) {
+                EVersion divergent = here.divergent.get(push.object());
+                if (divergent != null) {
+                    pg.log().undone().add(push.object(), List.of(divergent), push.version());
+                }
                 members().recoveredLocally(push.object(), push.version(), transaction);
                 whole.add(push.object());
             }
