@@ -2,6 +2,7 @@ package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.store.InlineReadPolicy;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CacheMissException;
@@ -26,7 +27,6 @@ import io.spirula.osd.store.journal.JournalCommitter;
 import io.spirula.osd.store.journal.JournalReplay;
 import io.spirula.osd.store.journal.JournalWriter;
 import io.spirula.osd.store.kv.ColumnFamily;
-import io.spirula.osd.store.kv.InlineReadPolicy;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
 import io.spirula.osd.store.kv.OverlayDatabase;

@@ -1,6 +1,7 @@
 package io.spirula.osd.store.kv;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.InlineReadPolicy;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.StoreException;

@@ -1,4 +1,4 @@
-package io.spirula.osd.store.kv;
+package io.spirula.common.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.spirula.osd.store.kv;
+package io.spirula.common.store;
 
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
