@@ -70,8 +70,8 @@ public final class RadosInternals {
      * Returns an environment like {@link RadosEnvironment#on}, in which large reads return their data in
      * {@linkplain PooledBuffer pooled off-heap buffers} instead of heap arrays.
      */
-    public static RadosEnvironment lendingEnvironment(NettyReactor reactor) {
-        return RadosEnvironment.on(reactor, DataBufferPool.create());
+    public static RadosEnvironment lendingEnvironment(NettyReactor reactor, DataBufferPool buffers) {
+        return RadosEnvironment.on(reactor, buffers);
     }
 
     /**

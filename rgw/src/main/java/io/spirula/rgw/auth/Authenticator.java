@@ -42,9 +42,15 @@ public final class Authenticator {
     private final Clock clock;
     private final SigningKeyCache signingKeys = new SigningKeyCache();
     /** Bounds the memory of request bodies that must be buffered before their signature can be verified. */
-    private final RequestBodyBudget unverified = new RequestBodyBudget();
+    private final RequestBodyBudget unverified;
 
     public Authenticator(SecretKeyLookup keys, Clock clock) {
+        this(keys, clock, Runtime.getRuntime().maxMemory());
+    }
+
+    /** @param heapBytes the share of the heap of the reactor that uses this authenticator */
+    public Authenticator(SecretKeyLookup keys, Clock clock, long heapBytes) {
+        unverified = new RequestBodyBudget(heapBytes);
         this.keys = keys;
         this.clock = clock;
     }
@@ -179,7 +185,7 @@ public final class Authenticator {
                 signature.scope().accessKey(),
                 signature.presigned() ? AuthType.QUERY_V4 : AuthType.HEADER_V4,
                 hash,
-                new ChunkSignatures(signature, signingKey));
+                hash.startsWith("STREAMING-") ? new ChunkSignatures(signature, signingKey) : null);
     }
 
     /**

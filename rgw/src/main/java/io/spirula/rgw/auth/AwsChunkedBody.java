@@ -6,6 +6,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.stream.AbstractByteSource;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -59,11 +60,16 @@ final class AwsChunkedBody extends AbstractByteSource {
 
     @Override
     protected CompletableFuture<Bytes> read() {
-        return left > 0 ? data() : chunk();
+        return readInto(ByteBuffer.allocate(0));
     }
 
-    private CompletableFuture<Bytes> data() {
-        return in.read(left).thenApply(data -> {
+    @Override
+    protected CompletableFuture<Bytes> readInto(ByteBuffer space) {
+        return left > 0 ? data(space) : chunk(space);
+    }
+
+    private CompletableFuture<Bytes> data(ByteBuffer space) {
+        return in.readInto(space, left).thenApply(data -> {
             S3Error.INCOMPLETE_BODY.throwIf(data.isEmpty());
             if (signatures != null) {
                 signatures.update(data);
@@ -75,7 +81,7 @@ final class AwsChunkedBody extends AbstractByteSource {
     }
 
     /** Ends the current chunk, if there is one, and begins the next one. */
-    private CompletableFuture<Bytes> chunk() {
+    private CompletableFuture<Bytes> chunk(ByteBuffer space) {
         CompletableFuture<@Nullable String> header = inChunk
                 ? headerLine().thenCompose(rest -> {
                     if (rest == null || !rest.isEmpty()) {
@@ -87,7 +93,7 @@ final class AwsChunkedBody extends AbstractByteSource {
                 : headerLine();
         return header.thenCompose(line -> {
             begin(line);
-            return left > 0 ? data() : trailer();
+            return left > 0 ? data(space) : trailer();
         });
     }
 

@@ -6,13 +6,17 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads lines and byte ranges from a request body, across the boundaries of its buffers. */
 final class RequestBodyLineReader {
+    private static final int LINE_READ_BYTES = 512;
+
     private final ByteSource in;
     private Bytes ahead = Bytes.EMPTY;
     private boolean ended;
@@ -26,6 +30,18 @@ final class RequestBodyLineReader {
         return fill().thenApply(more -> take((int) Math.min(max, ahead.size())));
     }
 
+    /** Returns bytes like {@link #read}, and may put them into {@code space} as {@link ByteSource#nextInto} does. */
+    CompletableFuture<Bytes> readInto(ByteBuffer space, long max) {
+        if (ended || !ahead.isEmpty() || !space.hasRemaining()) {
+            return read(max);
+        }
+        return in.nextInto(space.slice(space.position(), (int) Math.min(max, space.remaining())))
+                .thenApply(piece -> {
+                    arrived(piece);
+                    return take((int) Math.min(max, ahead.size()));
+                });
+    }
+
     /**
      * Returns the next line without its end, or null at the end of the stream. The last line needs no end.
      *
@@ -33,12 +49,13 @@ final class RequestBodyLineReader {
      * @param tooLong the error for a longer line
      */
     CompletableFuture<@Nullable String> line(int max, S3Error tooLong) {
-        return fill().thenCompose(more -> more ? restOfLine(max, tooLong) : CompletableFuture.completedFuture(null));
+        return fillForLine()
+                .thenCompose(more -> more ? restOfLine(max, tooLong) : CompletableFuture.completedFuture(null));
     }
 
     private CompletableFuture<String> restOfLine(int max, S3Error tooLong) {
         ByteArrayOutputStream line = new ByteArrayOutputStream(128);
-        return AsyncLoop.whileTrue(() -> fill().thenApply(more -> more && !takeLine(line, max, tooLong)))
+        return AsyncLoop.whileTrue(() -> fillForLine().thenApply(more -> more && !takeLine(line, max, tooLong)))
                 .thenApply(done -> text(line.toByteArray()));
     }
 
@@ -113,14 +130,24 @@ final class RequestBodyLineReader {
 
     /** Reads from the stream if the buffer is empty. Returns false at the end of the stream. */
     private CompletableFuture<Boolean> fill() {
-        if (ended || !ahead.isEmpty()) {
-            return CompletableFuture.completedFuture(!ended);
-        }
-        return in.next().thenApply(piece -> {
-            ahead = piece;
-            ended = piece.isEmpty();
-            return !ended;
-        });
+        return fill(in::next);
+    }
+
+    /** Reads only a few bytes, so that large data after the line can go to its place without a copy in the heap. */
+    private CompletableFuture<Boolean> fillForLine() {
+        return fill(() -> in.nextInto(ByteBuffer.allocate(LINE_READ_BYTES)));
+    }
+
+    private CompletableFuture<Boolean> fill(Supplier<CompletableFuture<Bytes>> read) {
+        return ended || !ahead.isEmpty()
+                ? CompletableFuture.completedFuture(!ended)
+                : read.get().thenApply(this::arrived);
+    }
+
+    private boolean arrived(Bytes piece) {
+        ahead = piece;
+        ended = piece.isEmpty();
+        return !ended;
     }
 
     private Bytes take(int size) {

@@ -10,22 +10,33 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** The hash functions that signatures and derived keys are made with. */
 public final class Hmac {
+    /** An instance for each thread, because creating one costs more than signing a request. */
+    private static final ThreadLocal<Mac> SHA256 = ThreadLocal.withInitial(() -> newMac("HmacSHA256"));
+
     private Hmac() {}
+
+    private static Mac newMac(String algorithm) {
+        try {
+            return Mac.getInstance(algorithm);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
 
     /** Returns the HMAC-SHA256 of a text, which is encoded as ISO-8859-1. */
     public static byte[] sha256(byte[] key, String text) {
-        return mac("HmacSHA256", key, text.getBytes(StandardCharsets.ISO_8859_1));
+        return mac(SHA256.get(), key, text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     public static byte[] sha1(String key, String text) {
-        return mac("HmacSHA1", key.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.ISO_8859_1));
+        return mac(
+                newMac("HmacSHA1"), key.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    private static byte[] mac(String algorithm, byte[] key, byte[] text) {
+    private static byte[] mac(Mac mac, byte[] key, byte[] text) {
         try {
-            Mac mac = Mac.getInstance(algorithm);
             // An empty key is the same as one zero byte, which the JDK takes.
-            mac.init(new SecretKeySpec(key.length == 0 ? new byte[1] : key, algorithm));
+            mac.init(new SecretKeySpec(key.length == 0 ? new byte[1] : key, mac.getAlgorithm()));
             return mac.doFinal(text);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);

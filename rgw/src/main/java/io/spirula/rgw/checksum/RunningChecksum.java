@@ -4,6 +4,9 @@ import com.dynatrace.hash4j.hashing.HashStream128;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.HashValue128;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
@@ -25,9 +28,23 @@ public interface RunningChecksum {
 
     private static <S> RunningChecksum of(S state, UpdateFunction<S> input, Function<S, Bytes> result) {
         return new RunningChecksum() {
+            /** The part of a piece outside the heap that is being added. It stays in the processor's cache. */
+            private byte[] part = {};
+
             @Override
             public void update(Bytes piece) {
-                input.update(state, piece.backingArray(), piece.backingOffset(), piece.size());
+                ByteBuffer view = PooledBuffer.view(piece);
+                if (!view.isDirect()) {
+                    input.update(state, piece.backingArray(), piece.backingOffset(), piece.size());
+                    return;
+                }
+                part = part.length > 0 ? part : new byte[8 << 10];
+                while (view.hasRemaining()) {
+                    int length = Math.min(part.length, view.remaining());
+                    view.get(part, 0, length);
+                    input.update(state, part, 0, length);
+                }
+                Reference.reachabilityFence(piece); // Otherwise the buffer could return to its pool meanwhile.
             }
 
             @Override

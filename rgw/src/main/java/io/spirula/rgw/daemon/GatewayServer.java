@@ -13,9 +13,6 @@ import io.spirula.rgw.http.WebhookClient;
 import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
-import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
-import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.s3.RequestTargetParser;
@@ -23,6 +20,7 @@ import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.stream.ReactorLink;
 import io.spirula.rgw.sync.MultisiteAgent;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -40,7 +38,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An S3 gateway that runs in this process, on one store and one reactor. Serves S3 on one or more addresses. */
+/**
+ * An S3 gateway that runs in this process, on one store. Serves S3 on one or more addresses. Each of its reactors
+ * serves its own connections from start to end. The first one, the main reactor, also runs all background work.
+ */
 public final class GatewayServer implements AutoCloseable {
     /** The time that an endpoint has to accept an event. */
     private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(10);
@@ -54,7 +55,9 @@ public final class GatewayServer implements AutoCloseable {
     private final NettyReactor reactor;
     private final GatewayStorageLayer gateway;
     private final S3Service service;
-    private final HealthEndpoint health;
+    private final List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
+    private final List<RequestRouter> routers = new ArrayList<>();
+    private final RequestTargetParser addressing;
     private final MultisiteAgent site;
     private final PeerZoneHttpClient otherZones;
     private final KafkaSender kafka;
@@ -64,22 +67,21 @@ public final class GatewayServer implements AutoCloseable {
     private volatile boolean closed;
 
     private GatewayServer(
-            NettyReactor reactor, MultisiteAgent site, PeerZoneHttpClient otherZones, GatewaySettings settings) {
-        this.reactor = reactor;
+            List<GatewayReactor> reactors,
+            MultisiteAgent site,
+            PeerZoneHttpClient otherZones,
+            GatewaySettings settings) {
+        this.reactor = reactors.getFirst().reactor();
         this.site = site;
         this.otherZones = otherZones;
         this.gateway = site.gateway();
         workers = new WorkerThreads(reactor);
-        gateway.computeOn(workers);
-        gateway.limitPuts(settings.maxPutBytes());
-        gateway.enableCache();
+        gateway.shareHeap(reactors.size());
+        addressing = new RequestTargetParser(settings.domains(), settings.websites());
+        service = new S3Service(
+                gateway, reactor, authenticator(gateway), addressing, settings.service(), GatewayServer::cpuNanos);
+        serveOn(reactor, gateway, service, ReactorLink.NONE, settings);
         site.start();
-        Authenticator authenticator = new Authenticator(new CredentialLookup(gateway), reactor.clock());
-        RequestTargetParser addressing = new RequestTargetParser(settings.domains(), settings.websites());
-        health = new HealthEndpoint(
-                gateway.store(), addressing, settings.healthDisablingFile(), workers, gateway.background());
-        this.service =
-                new S3Service(gateway, reactor, authenticator, addressing, settings.service(), GatewayServer::cpuNanos);
         if (settings.collectsGarbage()) {
             repeat(
                     "collect garbage",
@@ -104,11 +106,42 @@ public final class GatewayServer implements AutoCloseable {
             repeat("apply lifecycle rules", lifecycle.period(), lifecycle::run);
         }
         if (settings.service().usageLog()) {
-            repeat(
-                    "write the usage log",
-                    settings.service().usagePeriod(),
-                    () -> gateway.usageLog().flush());
+            repeat("write the usage log", settings.service().usagePeriod(), this::flushUsage);
         }
+        for (GatewayReactor other : reactors.subList(1, reactors.size())) {
+            ReactorLink toMain = new ReactorLink(other.reactor(), reactor);
+            GatewayStorageLayer layer = gateway.onReactor(other.store(), new SecureRandom(), toMain);
+            MainReactorCallbacks callbacks = new MainReactorCallbacks(events, site, toMain);
+            layer.observe(callbacks);
+            layer.replicate(callbacks);
+            S3Service s3 = service.onReactor(layer, other.reactor(), authenticator(layer), GatewayServer::cpuNanos);
+            serveOn(other.reactor(), layer, s3, toMain, settings);
+        }
+    }
+
+    private static Authenticator authenticator(GatewayStorageLayer layer) {
+        return new Authenticator(new CredentialLookup(layer), layer.clock(), layer.heapBytes());
+    }
+
+    /** Prepares one reactor to serve requests. */
+    private void serveOn(
+            NettyReactor own, GatewayStorageLayer layer, S3Service s3, ReactorLink toMain, GatewaySettings settings) {
+        WorkerThreads threads = workers.on(own);
+        layer.computeOn(threads);
+        layer.limitPuts(settings.maxPutBytes());
+        layer.enableCache();
+        HealthEndpoint health = new HealthEndpoint(
+                layer.store(), addressing, settings.healthDisablingFile(), threads, layer.background());
+        RequestRouter router = new RequestRouter(layer, health, s3, site, toMain);
+        routers.add(router);
+        handlers.add(new HttpFrontend.ReactorHandler(own, router));
+    }
+
+    /** Adds what all reactors have counted to the usage log. Must be called on the main reactor. */
+    CompletableFuture<Void> flushUsage() {
+        return CompletableFuture.allOf(routers.stream()
+                .map(router -> router.main().reversed().call(router.gateway().usageLog()::flush))
+                .toArray(CompletableFuture[]::new));
     }
 
     private static long cpuNanos() {
@@ -122,41 +155,28 @@ public final class GatewayServer implements AutoCloseable {
         static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     }
 
-    /** Opens a gateway that does not listen yet. */
+    /** Opens a gateway with one reactor, which does not listen yet. */
     public static CompletableFuture<GatewayServer> open(
             NettyReactor reactor, GatewayStore store, GatewaySettings settings) {
+        return open(List.of(new GatewayReactor(reactor, store)), settings);
+    }
+
+    /** Opens a gateway that does not listen yet. */
+    public static CompletableFuture<GatewayServer> open(List<GatewayReactor> reactors, GatewaySettings settings) {
+        NettyReactor reactor = reactors.getFirst().reactor();
+        GatewayStore store = reactors.getFirst().store();
         PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, settings.verifyZones());
         return GatewayStorageLayer.open(
                         store, reactor.clock(), new SecureRandom(), settings.garbageDelay(), settings.encryption())
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))
-                .thenApply(site -> new GatewayServer(reactor, site, otherZones, settings));
+                .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings));
     }
 
     /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */
     public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate) throws IOException {
-        HttpFrontend frontend =
-                HttpFrontend.listen(reactor, address, certificate, HttpFrontend.Limits.DEFAULT, this::serve);
+        HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, HttpFrontend.Limits.DEFAULT);
         frontends.add(frontend);
         return frontend.port();
-    }
-
-    private CompletableFuture<Response> serve(Request request) {
-        if (health.serves(request)) {
-            return health.answer();
-        }
-        if (health.guards(request)) {
-            return health.ifWritable(() -> service.handle(request));
-        }
-        return MultisiteAgent.serves(request) ? serveZone(request) : service.handle(request);
-    }
-
-    private CompletableFuture<Response> serveZone(Request request) {
-        return site.handle(request).thenApply(response -> {
-            if (response.status() == S3Error.ACCESS_DENIED.status()) {
-                gateway.denials().add(null, request, "sync");
-            }
-            return response;
-        });
     }
 
     /** Reads the data of all objects once a week from now on, and passes a line about each damaged one to a report. */
@@ -194,7 +214,7 @@ public final class GatewayServer implements AutoCloseable {
         return site;
     }
 
-    /** Stops listening. The store and the reactor stay open. */
+    /** Stops listening. The store and the reactors stay open. */
     @Override
     public void close() {
         closed = true;

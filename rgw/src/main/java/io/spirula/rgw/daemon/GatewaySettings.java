@@ -16,6 +16,7 @@ import static io.spirula.common.config.RgwConf.RGW_LC_DEBUG_INTERVAL;
 import static io.spirula.common.config.RgwConf.RGW_MAX_PUT_SIZE;
 import static io.spirula.common.config.RgwConf.RGW_NOTIFICATION_ALLOWED_KAFKA_BROKERS;
 import static io.spirula.common.config.RgwConf.RGW_NOTIFICATION_ALLOWED_NETWORKS;
+import static io.spirula.common.config.RgwConf.RGW_REACTORS;
 import static io.spirula.common.config.RgwConf.RGW_REMOTE_ADDR_PARAM;
 import static io.spirula.common.config.RgwConf.RGW_SYNC_MAX_BYTES_PER_SEC;
 import static io.spirula.common.config.RgwConf.RGW_SYNC_MAX_REQUESTS;
@@ -72,6 +73,8 @@ public record GatewaySettings(
         boolean appliesLifecycle,
         long maxPutBytes,
         @Nullable Path healthDisablingFile) {
+    private static final long HEAP_PER_REACTOR = 256 << 20;
+
     /**
      * The defaults of a standalone gateway. Garbage is collected after a minute, because that gateway knows all
      * downloads.
@@ -128,6 +131,12 @@ public record GatewaySettings(
                 config.get(RGW_ENABLE_LC_THREADS),
                 maxPutBytes(config),
                 disabling.isEmpty() ? null : Path.of(disabling));
+    }
+
+    /** Returns the number of reactors. Each has its own budgets, so by default it needs a share of the heap. */
+    static int reactors(Config config, int processors, long heapBytes) {
+        int given = config.count(RGW_REACTORS);
+        return given > 0 ? given : Math.clamp(Math.round((double) heapBytes / HEAP_PER_REACTOR), 1, processors);
     }
 
     private static long maxPutBytes(Config config) {

@@ -21,6 +21,7 @@ import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.MetricsEndpoint;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
@@ -90,6 +91,7 @@ public final class RgwMain {
     private final DaemonCommandLine options;
     private final Config config;
     private final DaemonLogControl log;
+    private final List<NettyReactor> reactors = new ArrayList<>();
 
     private RgwMain(DaemonMainRunner program, DaemonCommandLine options, DaemonLogControl log) {
         this.log = log;
@@ -127,28 +129,64 @@ public final class RgwMain {
         User.AccessKey given = givenKey();
         String directory = options.values().get(STANDALONE);
         checkIfEmpty(directory);
-        NettyReactor reactor = NettyReactor.start("rgw", program::die);
         if (directory != null) {
-            try (GatewayStore store = FileStore.open(Path.of(directory), reactor, true)) {
-                serve(reactor, store, null, endpoints, given);
-            }
+            serveDirectory(Path.of(directory), endpoints, given);
         } else {
-            program.recordCrashes(config, null).startPosting(this::monitorAccess);
-            RadosEnvironment environment = RadosInternals.lendingEnvironment(reactor);
-            try (Rados rados = connect(environment)) {
-                Map<String, String> central = config.centralValues();
-                OptionSupportCheck.atStart(EntityType.CLIENT, central);
-                if (central.containsKey(RGW_FRONTENDS.name())) {
-                    endpoints = endpoints();
-                }
-                try (GatewayStore store = await(RadosStore.open(rados, environment, storeSettings()))) {
-                    serve(reactor, store, rados, endpoints, given);
-                }
-            }
+            serveCluster(endpoints, given);
         }
-        reactor.close();
+        reactors.forEach(NettyReactor::close);
         program.rethrow();
         return 0;
+    }
+
+    private NettyReactor newReactor() {
+        reactors.add(NettyReactor.start(reactors.isEmpty() ? "rgw" : "rgw" + reactors.size(), program::die));
+        return reactors.getLast();
+    }
+
+    private boolean needsReactor() {
+        Runtime jvm = Runtime.getRuntime();
+        return reactors.size() < GatewaySettings.reactors(config, jvm.availableProcessors(), jvm.maxMemory());
+    }
+
+    private void serveDirectory(Path directory, List<FrontendEndpoint> endpoints, User.@Nullable AccessKey given)
+            throws InterruptedException {
+        NettyReactor main = newReactor();
+        try (FileStore store = FileStore.open(directory, main, true)) {
+            List<GatewayReactor> all = new ArrayList<>(List.of(new GatewayReactor(main, store)));
+            while (needsReactor()) {
+                NettyReactor reactor = newReactor();
+                all.add(new GatewayReactor(reactor, store.on(reactor)));
+            }
+            serve(all, null, endpoints, given);
+        }
+    }
+
+    /** Serves with one client of the cluster for each reactor. */
+    private void serveCluster(List<FrontendEndpoint> local, User.@Nullable AccessKey given)
+            throws InterruptedException {
+        program.recordCrashes(config, null).startPosting(this::monitorAccess);
+        DataBufferPool buffers = DataBufferPool.create();
+        List<Rados> clients = new ArrayList<>();
+        List<GatewayReactor> all = new ArrayList<>();
+        try {
+            do {
+                NettyReactor reactor = newReactor();
+                RadosEnvironment environment = RadosInternals.lendingEnvironment(reactor, buffers);
+                // Only one thread may change a configuration, and each client does that for the monitors.
+                clients.add(connect(clients.isEmpty() ? config : config.with(Map.of()), environment));
+                if (all.isEmpty()) {
+                    OptionSupportCheck.atStart(EntityType.CLIENT, config.centralValues());
+                }
+                RadosStore store = await(RadosStore.open(clients.getLast(), environment, storeSettings(), buffers));
+                all.add(new GatewayReactor(reactor, store));
+            } while (needsReactor());
+            boolean isCentral = config.centralValues().containsKey(RGW_FRONTENDS.name());
+            serve(all, clients.getFirst(), isCentral ? endpoints() : local, given);
+        } finally {
+            all.forEach(each -> each.store().close());
+            clients.forEach(Rados::close);
+        }
     }
 
     /** Applies {@code --if-empty}. A directory without a store may be the mount point of a missing disk. */
@@ -170,9 +208,9 @@ public final class RgwMain {
         return new CrashReporter.MonitorAccess(config, RadosInternals.keyring(config), monitors);
     }
 
-    private Rados connect(RadosEnvironment environment) {
+    private Rados connect(Config own, RadosEnvironment environment) {
         try {
-            return RadosInternals.connect(config, environment);
+            return RadosInternals.connect(own, environment);
         } catch (ConfigException e) {
             throw config.get(MON_HOST).isEmpty()
                     ? new ConfigException(e.getMessage() + "; without a cluster, use --standalone DIR", e)
@@ -220,15 +258,16 @@ public final class RgwMain {
      * @param rados the cluster connection; null for a standalone gateway
      */
     private void serve(
-            NettyReactor reactor,
-            GatewayStore store,
+            List<GatewayReactor> all,
             @Nullable Rados rados,
             List<FrontendEndpoint> endpoints,
             User.@Nullable AccessKey given)
             throws InterruptedException {
+        NettyReactor reactor = all.getFirst().reactor();
+        GatewayStore store = all.getFirst().store();
         boolean standalone = rados == null;
         GatewaySettings settings = GatewaySettings.of(config, standalone);
-        try (GatewayServer gateway = await(GatewayServer.open(reactor, store, settings));
+        try (GatewayServer gateway = await(GatewayServer.open(all, settings));
                 MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
                 AdminSocketService _ = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
@@ -264,8 +303,8 @@ public final class RgwMain {
                     System.out.println("secret key   " + key.secretKey());
                 }
             }
-            program.awaitStop(config, reactor);
-            await(gateway.objects().usageLog().flush());
+            program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
+            await(CompletableFuture.allOf().thenComposeAsync(_ -> gateway.flushUsage(), reactor));
         }
     }
 

@@ -30,6 +30,16 @@ final class WorkerThreads implements WorkerPool, AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
+    private WorkerThreads(Executor reactor, ThreadPoolExecutor threads) {
+        this.reactor = reactor;
+        this.threads = threads;
+    }
+
+    /** Returns a view of the same threads whose futures complete on another reactor. */
+    WorkerThreads on(Executor other) {
+        return new WorkerThreads(other, threads);
+    }
+
     @Override
     public CompletableFuture<Void> run(Runnable task) {
         return CompletableFuture.runAsync(task, threads).whenCompleteAsync((_, _) -> {}, reactor);

@@ -102,7 +102,9 @@ final class BlobReader extends AbstractByteSource {
         BlobRef ref = blobs.get(blob);
         long at = offset;
         int inPiece = (int) (at % ref.pieceBytes());
-        int length = (int) Math.min(Math.min(left, maxBytes), Math.min(ref.pieceBytes() - inPiece, ref.length() - at));
+        BlobStore place = store.blobs(ref.place());
+        int most = Math.min(maxBytes, place.readBytes());
+        int length = (int) Math.min(Math.min(left, most), Math.min(ref.pieceBytes() - inPiece, ref.length() - at));
         left -= length;
         offset += length;
         if (offset == ref.length()) {
@@ -110,7 +112,7 @@ final class BlobReader extends AbstractByteSource {
             offset = 0;
         }
         return store.throttle()
-                .call(length, () -> store.blobs(ref.place()).read(ref.id(), at / ref.pieceBytes(), inPiece, length))
+                .call(length, () -> place.read(ref.id(), at / ref.pieceBytes(), inPiece, length))
                 .thenApply(data -> {
                     if (data.size() != length) {
                         throw new StoreException("blob " + ref.id() + " has " + data.size() + " of " + length

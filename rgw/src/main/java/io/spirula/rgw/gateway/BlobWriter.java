@@ -1,6 +1,7 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
@@ -183,7 +184,7 @@ final class BlobWriter {
         BlobStore blobs = store.blobs(place);
         if (expectedLength >= 0) { // Otherwise the first piece grows, because most objects are short.
             Bytes begun = piece.toBytes();
-            piece = new ByteAccumulator((int) Math.min(pieceBytes, expected));
+            beginPiece((int) Math.min(pieceBytes, expected));
             piece.add(begun);
         }
         CompletableFuture<WriteResult> result = table.commit(intent.announce(key))
@@ -196,8 +197,7 @@ final class BlobWriter {
                     CompletableFuture<Void> digest = digest(piece.toBytes());
                     return awaitWriteSlot(memory).thenApply(z -> {
                         track(CompletableFuture.allOf(writePiece(blobs, planned), digest), memory);
-                        piece = new ByteAccumulator(
-                                ended && rest.isEmpty() ? 0 : Math.clamp(expected - storedSize, 0, pieceBytes));
+                        beginPiece(ended && rest.isEmpty() ? 0 : Math.clamp(expected - storedSize, 0, pieceBytes));
                         return true;
                     });
                 })))
@@ -206,6 +206,7 @@ final class BlobWriter {
                         size, md5.value().hex(), Bytes.EMPTY, new BlobRef(place, id, storedSize, pieceBytes), intent));
         Futures.whenDone(result, (written, error) -> {
             memory.release();
+            piece.release();
             if (error != null) {
                 // The writes must have ended first. Their failure is the upload's, which the client sees.
                 store.background()
@@ -217,11 +218,18 @@ final class BlobWriter {
         return result;
     }
 
+    private void beginPiece(int capacity) {
+        piece.release();
+        piece = new ByteAccumulator(capacity, store.driver().buffers());
+    }
+
     private CompletableFuture<Void> writePiece(BlobStore blobs, BlobRef blob) {
         long index = pieces++;
         Bytes data = piece.toBytes();
-        return store.throttle()
-                .call(data.size(), () -> blob.owner(bucketId, key).write(blobs, blob.id(), index, data));
+        PooledBuffer.retain(data);
+        return FutureFailures.attempt(() -> store.throttle()
+                        .call(data.size(), () -> blob.owner(bucketId, key).write(blobs, blob.id(), index, data)))
+                .whenComplete((_, _) -> PooledBuffer.release(data));
     }
 
     /**
@@ -231,7 +239,9 @@ final class BlobWriter {
     private CompletableFuture<Void> digest(Bytes complete) {
         if (encryptor == null) {
             WorkerPool workers = complete.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();
-            digested = digested.thenCompose(x -> workers.run(() -> md5.update(complete)));
+            PooledBuffer.retain(complete);
+            digested = digested.thenCompose(x -> workers.run(() -> md5.update(complete)))
+                    .whenComplete((_, _) -> PooledBuffer.release(complete));
         }
         return digested;
     }

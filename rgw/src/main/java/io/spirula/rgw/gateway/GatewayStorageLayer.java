@@ -18,15 +18,19 @@ import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.store.WriteForwardingTable;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.stream.ReactorLink;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 import io.spirula.rgw.usage.UsageLog;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * The entry point to the gateway's storage layer: its users, buckets and objects on one storage driver
  * ({@link GatewayStore}). Several gateways may share a store. Calls never block and start no threads; their futures
  * complete on the driver's thread.
+ *
+ * <p>A gateway with several reactors has {@linkplain #onReactor an instance for each}.
  */
 public final class GatewayStorageLayer {
     /** The table of users, buckets and settings. */
@@ -84,6 +90,13 @@ public final class GatewayStorageLayer {
     private final UsageLog usageLog;
     private final AccessDeniedLog denials;
     private final Map<String, String> global;
+    private volatile long heapBytes;
+
+    /** The instance on the gateway's main reactor, which may be this one. */
+    private final GatewayStorageLayer main;
+
+    private final ReactorLink toMain;
+    private final List<GatewayStore> otherDrivers = new CopyOnWriteArrayList<>();
 
     private GatewayStorageLayer(
             GatewayStore store,
@@ -91,14 +104,19 @@ public final class GatewayStorageLayer {
             RandomGenerator random,
             Duration garbageDelay,
             EncryptionSettings encryption,
-            Map<String, String> global) {
+            Map<String, String> global,
+            @Nullable GatewayStorageLayer main,
+            ReactorLink toMain) {
         this.store = store;
+        this.main = main == null ? this : main;
+        this.toMain = toMain;
+        this.heapBytes = main == null ? Runtime.getRuntime().maxMemory() : main.heapBytes;
         this.data = new ObjectDataContext(
                 store,
                 StorageClassPlacement.of(global),
-                new StreamMemoryBudget(Runtime.getRuntime().maxMemory() / HEAP_PER_UPLOADS),
+                new StreamMemoryBudget(heapBytes / HEAP_PER_UPLOADS),
                 WorkerPool.NONE,
-                new BackgroundTasks(clock));
+                main == null ? new BackgroundTasks(clock) : main.background());
         this.clock = clock;
         this.names = new IdGenerator(clock, random);
         this.garbageDelay = garbageDelay;
@@ -106,17 +124,24 @@ public final class GatewayStorageLayer {
                 store.repair().map(driver -> new BacktraceStore(driver, BucketIndexEntry.FORMAT, clock, names::unique));
         this.root = new CachedTable(store.table(ROOT), store.notices(), clock, BucketRegistry::isOnlyListed);
         this.replication = root::commit;
-        Table routed = new WriteForwardingTable(root, change -> replication.commit(change));
+        Table routed = new WriteForwardingTable(
+                root, change -> replication.commit(change).whenComplete((_, _) -> root.evict(change)));
         this.users = new UserRegistry(routed);
         this.buckets = new BucketRegistry(store, routed, names, bucket -> replication.checkEmpty(bucket));
         this.settings = new NamedDocumentStore(routed);
         this.encryption = encryption;
         this.global = global;
-        this.downloads = new ActiveDownloads(clock);
-        this.denials = new AccessDeniedLog(clock);
+        this.downloads = main == null ? new ActiveDownloads(clock) : main.downloads;
+        this.denials = main == null ? new AccessDeniedLog(clock) : main.denials;
         this.usageLog = new UsageLog(store.table(ROOT), clock);
-        this.quotas = new QuotaEnforcer(
-                users, buckets, clock, Quota.of(global.get(Quota.OF_USER)), Quota.of(global.get(Quota.OF_BUCKET)));
+        this.quotas = main != null
+                ? new QuotaEnforcer(users, buckets, main.quotas, toMain)
+                : new QuotaEnforcer(
+                        users,
+                        buckets,
+                        clock,
+                        Quota.of(global.get(Quota.OF_USER)),
+                        Quota.of(global.get(Quota.OF_BUCKET)));
     }
 
     /**
@@ -133,7 +158,34 @@ public final class GatewayStorageLayer {
             EncryptionSettings encryption) {
         return store.createTable(ROOT)
                 .thenCompose(x -> new NamedDocumentStore(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL))
-                .thenApply(global -> new GatewayStorageLayer(store, clock, random, garbageDelay, encryption, global));
+                .thenApply(global -> new GatewayStorageLayer(
+                        store, clock, random, garbageDelay, encryption, global, null, ReactorLink.NONE));
+    }
+
+    /**
+     * Lowers this instance's share of the heap, because the gateway has several reactors. Must precede all requests.
+     */
+    public void shareHeap(int reactors) {
+        heapBytes = Runtime.getRuntime().maxMemory() / reactors;
+        StreamMemoryBudget memory = new StreamMemoryBudget(heapBytes / HEAP_PER_UPLOADS);
+        data = new ObjectDataContext(store, data.placement(), memory, data.workers(), data.background());
+    }
+
+    /** Returns the bytes of the heap from which this reactor's budgets and caches are derived. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /**
+     * Returns the instance for a further reactor of this gateway. The two share what must be exact in one gateway: the
+     * usage that quotas count, the open downloads, {@linkplain #serialized serialized work} and the logs of failures.
+     *
+     * @param driver a driver for the same store on that reactor
+     * @param link the link from that reactor to this one
+     */
+    public GatewayStorageLayer onReactor(GatewayStore driver, RandomGenerator random, ReactorLink link) {
+        otherDrivers.add(driver);
+        return new GatewayStorageLayer(driver, clock, random, garbageDelay, encryption, global, this, link);
     }
 
     /** Turns on the cache of users, buckets and settings. Short-lived tools leave it off. */
@@ -246,7 +298,11 @@ public final class GatewayStorageLayer {
 
     /** Returns the number of failures of background work, including that of the storage driver. */
     public long backgroundFailures() {
-        return background().failures() + store.backgroundFailures();
+        return background().failures()
+                + store.backgroundFailures()
+                + otherDrivers.stream()
+                        .mapToLong(GatewayStore::backgroundFailures)
+                        .sum();
     }
 
     public AccessDeniedLog denials() {
@@ -317,7 +373,7 @@ public final class GatewayStorageLayer {
 
     /** Reports that a request has found something of a bucket missing or unreadable. */
     public void reportStoreError(Bucket bucket, StoreException error) {
-        storeErrors.accept(bucket, error);
+        toMain.execute(() -> main.storeErrors.accept(bucket, error));
     }
 
     /** Registers the observer of all changes that this gateway makes. It replaces an earlier one. */
@@ -377,8 +433,13 @@ public final class GatewayStorageLayer {
         return names.unique();
     }
 
-    /** Returns the queues that serialize one kind of work in this gateway, such as writing log objects. */
-    public RowUpdateQueues queues(String kind) {
-        return queues.ofTable(kind);
+    /**
+     * Runs work after all earlier work of this gateway with the same kind and key, on whichever reactor that runs.
+     *
+     * @param kind the kind of work, such as writing log objects
+     */
+    public <T> CompletableFuture<T> serialized(String kind, Bytes key, Supplier<CompletableFuture<T>> work) {
+        return toMain.call(
+                () -> main.queues.ofTable(kind).add(key, () -> toMain.reversed().call(work)));
     }
 }

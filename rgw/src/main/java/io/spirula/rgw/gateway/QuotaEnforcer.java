@@ -4,18 +4,20 @@ import io.spirula.common.env.Clock;
 import io.spirula.rgw.gateway.Quota.UsageAmount;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.LruMap;
+import io.spirula.rgw.stream.ReactorLink;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects uploads that would exceed the quota of the bucket or of its owner. As in Ceph, an upload that replaces an
  * object counts like a new one.
  *
- * <p>Each gateway counts its own uploads immediately. It sees the uploads of other gateways when its cached usage
- * expires: after 5 s, or after ten times the time that reading the usage takes. So a quota can be exceeded only by what
- * other gateways store within that time.
+ * <p>Each gateway counts its own uploads immediately, on its main reactor. It sees the uploads of other gateways when
+ * its cached usage expires: after 5 s, or after ten times the time that reading the usage takes. So a quota can be
+ * exceeded only by what other gateways store within that time.
  */
 public final class QuotaEnforcer {
     private static final int MAX_CACHED = 10_000;
@@ -29,8 +31,26 @@ public final class QuotaEnforcer {
     private final Quota defaultOfBuckets;
     private final Map<String, QuotaUsageCache> consumptions = new LruMap<>(MAX_CACHED);
 
+    /** The enforcer on the main reactor, which has the {@link #consumptions} of the whole gateway. */
+    private final QuotaEnforcer counting;
+
+    private final ReactorLink main;
+
+    /** Creates the enforcer for a further reactor. */
+    QuotaEnforcer(UserRegistry users, BucketRegistry buckets, QuotaEnforcer counting, ReactorLink main) {
+        this.users = users;
+        this.buckets = buckets;
+        this.counting = counting;
+        this.main = main;
+        clock = counting.clock;
+        defaultOfUsers = counting.defaultOfUsers;
+        defaultOfBuckets = counting.defaultOfBuckets;
+    }
+
     QuotaEnforcer(
             UserRegistry users, BucketRegistry buckets, Clock clock, Quota defaultOfUsers, Quota defaultOfBuckets) {
+        counting = this;
+        main = ReactorLink.NONE;
         this.users = users;
         this.buckets = buckets;
         this.clock = clock;
@@ -87,23 +107,25 @@ public final class QuotaEnforcer {
             Quota ofUser = ofUser(owner);
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
             if (ofBucket.enabled()) {
-                done = count(consumption(bucket), ofBucket, amount);
+                done = count(() -> counting.consumption(bucket), ofBucket, amount);
             }
             User user = owner;
             if (ofUser.enabled() && user != null) {
-                done = done.thenCompose(x -> count(consumption(user), ofUser, amount));
+                done = done.thenCompose(x -> count(() -> counting.consumption(user), ofUser, amount));
             }
             return done;
         }
 
-        private CompletableFuture<Void> count(QuotaUsageCache consumption, Quota quota, UsageAmount amount) {
-            return consumption
-                    .begin(quota, amount)
-                    .thenAccept(x -> counted.merge(consumption, amount, UsageAmount::plus));
+        private CompletableFuture<Void> count(Supplier<QuotaUsageCache> find, Quota quota, UsageAmount amount) {
+            return main.call(() -> {
+                        QuotaUsageCache consumption = find.get();
+                        return consumption.begin(quota, amount).thenApply(x -> consumption);
+                    })
+                    .thenAccept(consumption -> counted.merge(consumption, amount, UsageAmount::plus));
         }
 
         private void end(boolean successful) {
-            counted.forEach((consumption, amount) -> consumption.end(amount, successful));
+            counted.forEach((consumption, amount) -> main.execute(() -> consumption.end(amount, successful)));
         }
     }
 

@@ -91,10 +91,12 @@ public record User(
     }
 
     public @Nullable AccessKey key(String accessKey) {
-        return keys.stream()
-                .filter(k -> k.accessKey.equals(accessKey))
-                .findFirst()
-                .orElse(null);
+        for (AccessKey key : keys) {
+            if (key.accessKey.equals(accessKey)) {
+                return key;
+            }
+        }
+        return null;
     }
 
     /** Returns this user with one more key, which replaces one with the same access key. */

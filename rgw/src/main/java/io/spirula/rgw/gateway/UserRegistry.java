@@ -3,6 +3,7 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.DecodedValues;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
@@ -24,10 +25,11 @@ public record UserRegistry(Table table) {
     private static final Bytes ROW = Bytes.of("users");
 
     private static final int PAGE = 32;
+    private static final DecodedValues<User> DECODED = new DecodedValues<>(User.CODEC);
 
     /** Returns a user, or null if there is none with this id. */
     public CompletableFuture<@Nullable User> find(String id) {
-        return table.find(ROW, cell(id), value -> User.CODEC.fromBytes(value));
+        return table.find(ROW, cell(id), DECODED);
     }
 
     public CompletableFuture<@Nullable User> findByKey(String accessKey) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shares a limited number of connections between clients: users, or addresses while the user is unknown. One client may
- * use all of them until others want some. Only the reactor may call it.
+ * use all of them until others want some. Thread-safe.
  *
  * @param <C> the type of the connections
  */
@@ -48,7 +48,7 @@ final class FairConnectionLimit<C> {
      * may be the new one. Otherwise returns null.
      */
     @Nullable
-    C admit(C connection, InetAddress address) {
+    synchronized C admit(C connection, InetAddress address) {
         byte[] bytes = address.getAddress();
         String client = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, PREFIX_BYTES));
         SequencedSet<C> own = shares.computeIfAbsent(client, key -> new LinkedHashSet<>());
@@ -80,7 +80,7 @@ final class FairConnectionLimit<C> {
     }
 
     /** Counts a connection against an authenticated user instead of its previous user or address. */
-    void assign(C connection, String user) {
+    synchronized void assign(C connection, String user) {
         if (!clients.getOrDefault(connection, user).equals(user)) {
             remove(connection);
             clients.put(connection, user);
@@ -88,7 +88,7 @@ final class FairConnectionLimit<C> {
         }
     }
 
-    void remove(C connection) {
+    synchronized void remove(C connection) {
         String client = clients.remove(connection);
         if (client != null) {
             shares.computeIfPresent(client, (key, share) -> share.remove(connection) && share.isEmpty() ? null : share);

@@ -22,6 +22,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
@@ -84,12 +85,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private @Nullable ResponseWriter writer;
     private boolean reading;
     private long decodedParts;
+    private volatile boolean isSilent = true;
 
     /** The estimated memory of the largest request head so far, whose buffer the decoder retains. */
     private long largestHeadBytes;
 
     /** The time at which the connection was opened or sent its last response; null while a request is in flight. */
-    private @Nullable Long unusedSinceNanos;
+    private volatile @Nullable Long unusedSinceNanos;
 
     HttpConnection(HttpHandler handler, IdleStateHandler idle, boolean secure) {
         this.idle = idle;
@@ -207,10 +209,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return Bytes.EMPTY;
         }
         ByteBuffer target = space.hasRemaining() ? space : ByteBuffer.allocate(data.readableBytes());
-        int offset = target.arrayOffset() + target.position();
-        int length = Math.min(data.readableBytes(), target.remaining());
-        data.readBytes(target.array(), offset, length);
-        return Bytes.wrap(target.array(), offset, length);
+        ByteBuffer part = target.slice(target.position(), Math.min(data.readableBytes(), target.remaining()));
+        data.readBytes(part.duplicate());
+        return part.isDirect()
+                ? PooledBuffer.wrap(part, null, () -> {})
+                : Bytes.wrap(part.array(), part.arrayOffset(), part.remaining());
     }
 
     @Override
@@ -228,7 +231,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        decodedParts++;
+        if (decodedParts++ == 0) {
+            isSilent = false;
+        }
         if (arrived.size() >= MAX_ARRIVED || !context.channel().isActive()) {
             ReferenceCountUtil.release(message);
             NettyChannels.close(context);
@@ -250,13 +255,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         reading = false;
         advance(context);
         // A client that sends a byte now and then is never idle, and would keep its connection without a request.
-        if (unusedSinceNanos != null
-                && context.executor().ticker().nanoTime() - unusedSinceNanos > longestDelayNanos()) {
+        Long since = unusedSinceNanos;
+        if (since != null && context.executor().ticker().nanoTime() - since > longestDelayNanos()) {
             NettyChannels.close(context);
         }
     }
 
-    /** Returns whether no request is being answered. */
+    /** Returns whether no request has arrived yet. Any thread may call this. */
+    boolean isSilent() {
+        return isSilent;
+    }
+
+    /** Returns whether no request is being answered. Any thread may call this. */
     boolean isIdle() {
         return unusedSinceNanos != null;
     }

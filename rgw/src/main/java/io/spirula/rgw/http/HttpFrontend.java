@@ -1,7 +1,6 @@
 package io.spirula.rgw.http;
 
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -21,11 +20,13 @@ import io.spirula.rgw.message.Response;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Listens on an address and passes the requests of all its connections to one handler. */
+/** Listens on an address, and serves each connection on one of several reactors. */
 public final class HttpFrontend implements AutoCloseable {
     /** The longest request line: presigned URLs with session tokens have several thousand characters. */
     private static final int MAX_LINE_BYTES = 64 << 10;
@@ -50,13 +51,16 @@ public final class HttpFrontend implements AutoCloseable {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(65), 4096);
     }
 
+    /** A reactor, and the handler for the requests of its connections. */
+    public record ReactorHandler(NettyReactor reactor, HttpHandler handler) {}
+
     private HttpFrontend(Channel listener, ChannelGroup connections) {
         this.listener = listener;
         this.connections = connections;
     }
 
     /**
-     * Starts to listen.
+     * Starts to listen, and serves all connections on one reactor.
      *
      * @param certificate the server's certificate; null for connections without TLS
      * @throws IOException if the address cannot be bound
@@ -68,44 +72,46 @@ public final class HttpFrontend implements AutoCloseable {
             Limits limits,
             HttpHandler handler)
             throws IOException {
+        return listen(List.of(new ReactorHandler(reactor, handler)), address, certificate, limits);
+    }
+
+    /**
+     * Starts to listen. The first reactor also accepts the connections, and the limits apply to all together.
+     *
+     * @param certificate the server's certificate; null for connections without TLS
+     * @throws IOException if the address cannot be bound
+     */
+    public static HttpFrontend listen(
+            List<ReactorHandler> handlers,
+            InetSocketAddress address,
+            @Nullable TlsCertificate certificate,
+            Limits limits)
+            throws IOException {
+        NettyReactor first = handlers.getFirst().reactor;
         SslContext tls = certificate == null ? null : certificate.context();
-        ChannelGroup connections = new DefaultChannelGroup(reactor.loop());
+        ChannelGroup connections = new DefaultChannelGroup(first.loop(), true);
         FairConnectionLimit<Channel> shares =
                 new FairConnectionLimit<>(limits.maxConnections, HttpFrontend::isIdle, HttpFrontend::isSilent);
-        HeaderMemoryBudget heads = new HeaderMemoryBudget(Runtime.getRuntime().maxMemory() / 16);
+        List<ConnectionDistributor.Target> targets = new ArrayList<>();
+        for (ReactorHandler each : handlers) {
+            var heads = new HeaderMemoryBudget(Runtime.getRuntime().maxMemory() / 16 / handlers.size());
+            targets.add(new ConnectionDistributor.Target(each.reactor.loop(), new ChannelInitializer<>() {
+                @Override
+                protected void initChannel(Channel channel) {
+                    if (admit(shares, channel)) {
+                        connections.add(channel);
+                        serve(channel, tls, limits, heads, new AssigningHandler(each.handler, shares, channel));
+                    }
+                }
+            }));
+        }
         ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(reactor.loop())
-                .channel(reactor.usesEpoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                .group(first.loop())
+                .channel(first.usesEpoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, 1024)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        if (!admit(shares, channel)) {
-                            return;
-                        }
-                        connections.add(channel);
-                        if (tls != null) {
-                            channel.pipeline().addLast(tls.newHandler(channel.alloc()));
-                        }
-                        IdleStateHandler idle =
-                                new IdleStateHandler(0, 0, limits.idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
-                        var connection = new HttpConnection(assigning(handler, shares, channel), idle, tls != null);
-                        channel.config().setRecvByteBufAllocator(new ReadSizeAllocator(connection::readBytes));
-                        channel.pipeline()
-                                .addLast(
-                                        idle,
-                                        heads.meter(connection),
-                                        new HttpServerCodec(new HttpDecoderConfig()
-                                                .setMaxInitialLineLength(MAX_LINE_BYTES)
-                                                .setMaxHeaderSize(MAX_HEADER_BYTES)
-                                                .setMaxChunkSize(MAX_CHUNK_BYTES)),
-                                        connection);
-                    }
-                });
+                .handler(new ConnectionDistributor(targets))
+                .childHandler(targets.getFirst().initializer()); // Netty requires one, but it gets no connection.
         ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
         Throwable cause = binding.cause();
         if (cause != null) {
@@ -115,6 +121,21 @@ public final class HttpFrontend implements AutoCloseable {
                     cause);
         }
         return new HttpFrontend(binding.channel(), connections);
+    }
+
+    private static void serve(
+            Channel channel, @Nullable SslContext tls, Limits limits, HeaderMemoryBudget heads, HttpHandler handler) {
+        if (tls != null) {
+            channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+        }
+        IdleStateHandler idle = new IdleStateHandler(0, 0, limits.idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        var connection = new HttpConnection(handler, idle, tls != null);
+        channel.config().setRecvByteBufAllocator(new ReadSizeAllocator(connection::readBytes));
+        HttpDecoderConfig decoding = new HttpDecoderConfig()
+                .setMaxInitialLineLength(MAX_LINE_BYTES)
+                .setMaxHeaderSize(MAX_HEADER_BYTES)
+                .setMaxChunkSize(MAX_CHUNK_BYTES);
+        channel.pipeline().addLast(idle, heads.meter(connection), new HttpServerCodec(decoding), connection);
     }
 
     /**
@@ -132,24 +153,34 @@ public final class HttpFrontend implements AutoCloseable {
         return !channel.equals(evicted);
     }
 
-    /**
-     * Wraps a handler so that each connection counts against the connection share of the user who sent its latest
-     * request.
-     */
-    private static HttpHandler assigning(HttpHandler handler, FairConnectionLimit<Channel> shares, Channel channel) {
-        return request -> {
+    /** Counts a connection against the connection share of the user who sent its latest request. */
+    private static final class AssigningHandler implements HttpHandler {
+        private final HttpHandler handler;
+        private final FairConnectionLimit<Channel> shares;
+        private final Channel channel;
+        private String assigned = "";
+
+        AssigningHandler(HttpHandler handler, FairConnectionLimit<Channel> shares, Channel channel) {
+            this.handler = handler;
+            this.shares = shares;
+            this.channel = channel;
+        }
+
+        @Override
+        public CompletableFuture<Response> handle(Request request) {
             CompletableFuture<Response> response = handler.handle(request);
-            String sender = request.headers().get(Request.SENDER);
-            if (sender != null) {
+            String sender = request.headers().get(Request.SENDER, assigned);
+            if (!sender.equals(assigned)) {
+                assigned = sender;
                 shares.assign(channel, sender);
             }
             return response;
-        };
+        }
     }
 
     private static boolean isSilent(Channel channel) {
         HttpConnection connection = channel.pipeline().get(HttpConnection.class);
-        return connection != null && connection.decodedParts() == 0;
+        return connection != null && connection.isSilent();
     }
 
     private static boolean isIdle(Channel channel) {

@@ -5,7 +5,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -28,6 +30,10 @@ final class ResponseWriter {
      * until it is sent.
      */
     private static final int WRITE_BYTES = 256 << 10;
+
+    /** Creates headers that Netty does not check, because {@link ResponseHeaders} does. */
+    private static final HttpHeadersFactory HEADERS =
+            DefaultHttpHeadersFactory.headersFactory().withValidation(false);
 
     private final ChannelHandlerContext context;
     private final boolean head;
@@ -63,8 +69,8 @@ final class ResponseWriter {
         boolean empty = head || response.length() == 0 || response.status() == 204 || response.status() == 304;
         HttpResponseStatus status = HttpResponseStatus.valueOf(response.status());
         HttpResponse first = empty
-                ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.EMPTY_BUFFER)
-                : new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
+                ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.EMPTY_BUFFER, HEADERS, HEADERS)
+                : new DefaultHttpResponse(HttpVersion.HTTP_1_1, status, HEADERS);
         ResponseHeaders.copy(response.headers(), first.headers());
         if (response.length() >= 0 && response.status() != 204 && response.status() != 304) {
             if (!response.headers().has("content-length")) {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a line to the log "audit" for denied requests, at a limited rate. Reactor only. */
+/** Writes a line to the log "audit" for denied requests, at a limited rate. Thread-safe. */
 public final class AccessDeniedLog {
     private static final Logger LOG = LoggerFactory.getLogger("audit");
 
@@ -21,7 +21,7 @@ public final class AccessDeniedLog {
      *
      * @param user the user who signed it; null if it is anonymous or its signature is wrong
      */
-    public void add(@Nullable String user, Request request, String detail) {
+    public synchronized void add(@Nullable String user, Request request, String detail) {
         limit.log(
                 user == null ? request.peer() : user,
                 LOG::warn,

@@ -20,15 +20,20 @@ import org.jspecify.annotations.Nullable;
 public final class Headers {
     private final Map<String, List<String>> values = new TreeMap<>();
 
+    /** A bit for the length of each name, modulo 64. It answers most lookups, because most headers are absent. */
+    private long nameLengths;
+
     /** Adds a value beside those that the header has. */
     public Headers add(String name, String value) {
-        values.computeIfAbsent(lower(name), n -> new ArrayList<>(1)).add(value);
+        values.computeIfAbsent(added(name), n -> new ArrayList<>(1)).add(value);
         return this;
     }
 
     /** Replaces all values of a header. */
     public Headers set(String name, String value) {
-        values.put(lower(name), new ArrayList<>(List.of(value)));
+        List<String> one = new ArrayList<>(1);
+        one.add(value);
+        values.put(added(name), one);
         return this;
     }
 
@@ -39,8 +44,8 @@ public final class Headers {
 
     /** Returns the first value of a header, or null if there is none. */
     public @Nullable String get(String name) {
-        List<String> all = values.get(lower(name));
-        return all == null ? null : all.getFirst();
+        List<String> all = all(name);
+        return all.isEmpty() ? null : all.getFirst();
     }
 
     /** Returns the first value of a header, or {@code otherwise} if there is none. */
@@ -51,11 +56,11 @@ public final class Headers {
 
     /** Returns all values of a header in the order in which they arrived. */
     public List<String> all(String name) {
-        return values.getOrDefault(lower(name), List.of());
+        return (nameLengths & 1L << name.length()) == 0 ? List.of() : values.getOrDefault(lower(name), List.of());
     }
 
     public boolean has(String name) {
-        return values.containsKey(lower(name));
+        return !all(name).isEmpty();
     }
 
     /** Returns the names of all headers, in lower case and sorted. */
@@ -85,6 +90,12 @@ public final class Headers {
                 .map(String::strip)
                 .filter(e -> !e.equalsIgnoreCase("aws-chunked"))
                 .collect(Collectors.joining(", "));
+    }
+
+    private String added(String name) {
+        String lower = lower(name);
+        nameLengths |= 1L << name.length() | 1L << lower.length();
+        return lower;
     }
 
     private static String lower(String name) {

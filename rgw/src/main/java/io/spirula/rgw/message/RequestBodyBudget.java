@@ -14,9 +14,14 @@ public final class RequestBodyBudget {
     private static final int SHORT_BYTES = 16 << 10;
 
     /** The budget in bytes. Small, because a parsed document needs several times its size. */
-    private final long limit = Math.min(Runtime.getRuntime().maxMemory() / 32, 64 << 20);
+    private final long limit;
 
     private long used;
+
+    /** @param heapBytes the share of the heap of the reactor that uses this budget */
+    public RequestBodyBudget(long heapBytes) {
+        limit = Math.min(heapBytes / 32, 64 << 20);
+    }
 
     /** Returns an empty reservation for one request, which grows as the body is read. */
     public Reservation share() {

@@ -31,6 +31,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     private final Map<String, CompletableFuture<Void>> lastStarts = new HashMap<>();
 
     /** The ARNs of the topics whose queue is full, by the id of the bucket, as the last retry pass has found them. */
-    private final Map<String, Set<String>> fullTopics = new HashMap<>();
+    private final Map<String, Set<String>> fullTopics = new ConcurrentHashMap<>();
 
     private final int maxStored;
     private long heldBytes;
@@ -212,7 +213,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
                 }
             }
         }
-        return () -> events.forEach(this::offer);
+        return events.isEmpty() ? NOTHING : () -> events.forEach(this::offer);
     }
 
     private String arn(NotificationRule rule) {

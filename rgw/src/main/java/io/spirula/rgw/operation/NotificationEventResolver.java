@@ -2,6 +2,7 @@ package io.spirula.rgw.operation;
 
 import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.message.QueryParameters;
+import java.util.List;
 import java.util.Map;
 
 /** Determines the bucket notification event, such as {@code ObjectCreated:Put}, that a request triggers. */
@@ -27,7 +28,9 @@ public final class NotificationEventResolver {
 
     private static String event(RequestContext call) {
         String method = call.request().method();
-        for (QueryParameters.Parameter parameter : call.query().all()) {
+        List<QueryParameters.Parameter> parameters =
+                call.request().isRead() ? List.of() : call.query().all();
+        for (QueryParameters.Parameter parameter : parameters) {
             String event = SUBRESOURCES.get(method + " " + parameter.name());
             if (event != null) {
                 return event;

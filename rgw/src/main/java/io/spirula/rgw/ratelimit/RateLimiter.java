@@ -3,11 +3,12 @@ package io.spirula.rgw.ratelimit;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.stream.LruMap;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Enforces the rate limits of users and buckets. As in Ceph, each gateway counts separately, so the effective limit is
- * the configured one times the number of gateways.
+ * the configured one times the number of gateways. Thread-safe.
  */
 public final class RateLimiter {
     private static final int MAX_SUBJECTS = 100_000;
@@ -37,18 +38,18 @@ public final class RateLimiter {
         }
 
         /** Returns the time after which the request may be repeated, or zero if it may run now. */
-        public Duration delay() {
+        private Duration delay() {
             long now = clock.nanoTime();
             long wait = Math.max(subject.requests.wait(requests, 1, now), subject.bytes.wait(bytes, 0, now));
             return Duration.ofNanos(Math.max(0, wait));
         }
 
         /** Takes one token for the request from the rate limit. */
-        public void start() {
+        private void start() {
             subject.requests.take(requests, 1, clock.nanoTime());
         }
 
-        /** Returns the token that {@link #start} took. */
+        /** Returns the token that {@link RateLimiter#start} took. */
         public void cancel() {
             subject.requests.take(requests, -1, clock.nanoTime());
         }
@@ -60,12 +61,27 @@ public final class RateLimiter {
     }
 
     /**
+     * Charges a request to all of its rate limits, or to none if one is exceeded. Returns zero, or else the time after
+     * which the request may be repeated.
+     */
+    public synchronized Duration start(List<RequestCharge> charges) {
+        Duration delay = charges.stream()
+                .map(RequestCharge::delay)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+        if (delay.isZero()) {
+            charges.forEach(RequestCharge::start);
+        }
+        return delay;
+    }
+
+    /**
      * Returns a handle that checks and charges one request against the rate limit of a user or bucket.
      *
      * @param name a name of the user or bucket that no other one has
      * @param read whether the request reads
      */
-    public RequestCharge use(String name, RateLimit limit, boolean read) {
+    public synchronized RequestCharge use(String name, RateLimit limit, boolean read) {
         return new RequestCharge(name, limit, read);
     }
 }

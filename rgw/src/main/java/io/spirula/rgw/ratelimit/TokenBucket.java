@@ -17,12 +17,14 @@ final class TokenBucket {
     }
 
     private void update(long perMinute, long nowNs) {
-        left = Math.min((double) perMinute, left + perMinute * ((nowNs - updatedNs) / MINUTE_NS));
-        updatedNs = nowNs;
+        if (nowNs - updatedNs >= 0) { // Another reactor may have read the clock later, and come here first.
+            left = Math.min((double) perMinute, left + perMinute * ((nowNs - updatedNs) / MINUTE_NS));
+            updatedNs = nowNs;
+        }
     }
 
     /** Returns the nanoseconds until {@code amount} is left; at most zero if it is left now. */
-    long wait(long perMinute, double amount, long nowNs) {
+    synchronized long wait(long perMinute, double amount, long nowNs) {
         if (perMinute == 0) {
             return 0;
         }
@@ -30,7 +32,7 @@ final class TokenBucket {
         return (long) ((amount - left) / perMinute * MINUTE_NS);
     }
 
-    void take(long perMinute, long amount, long nowNs) {
+    synchronized void take(long perMinute, long amount, long nowNs) {
         if (perMinute > 0) {
             update(perMinute, nowNs);
             left = Math.max(left - amount, -MAX_DEBT * (double) perMinute);

@@ -125,6 +125,7 @@ final class AdmissionControl {
     }
 
     private final Reactor reactor;
+    private final long heapBytes;
     private final FairScheduler scheduler;
     private final MemoryBudgets ofUsers;
     /** The budgets of anonymous requests. Separate, because one client can use any number of addresses. */
@@ -134,6 +135,7 @@ final class AdmissionControl {
 
     AdmissionControl(Reactor reactor, @Nullable LongSupplier cpuNanos, long heapBytes) {
         this.reactor = reactor;
+        this.heapBytes = heapBytes;
         scheduler = new FairScheduler(reactor, cpuNanos);
         ofUsers = new MemoryBudgets(reactor, heapBytes / 4, 0);
         ofAnonymous = new MemoryBudgets(reactor, heapBytes / 8, heapBytes / 64);
@@ -159,7 +161,7 @@ final class AdmissionControl {
                         pool.running.newAccount(),
                         pool.waiting.newAccount(),
                         pool.spare.newAccount(),
-                        new RequestBodyBudget()));
+                        new RequestBodyBudget(heapBytes)));
         if (sender.user() != null || !target.isService()) { // A proxy's health checks are not contention.
             share.lane.compete();
         }

@@ -64,7 +64,7 @@ final class RequestCounters {
      * @param category the operation's name in the usage log, such as {@code get_obj}
      * @param received the size of the request's body
      */
-    void add(String category, long received, Response response, long nanos) {
+    synchronized void add(String category, long received, Response response, long nanos) {
         all.increment();
         if (response.status() >= FIRST_ERROR) {
             failed.increment();

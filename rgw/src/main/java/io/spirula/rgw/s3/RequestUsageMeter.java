@@ -120,10 +120,7 @@ final class RequestUsageMeter {
                     use("bucket " + bucket.id(), bucket.document(RateLimit.SETTING), "bucket", read);
             ofOthersBucket = started.userId().equals(bucket.owner()) ? null : ofBucket;
         }
-        Duration delay = uses.stream()
-                .map(RateLimiter.RequestCharge::delay)
-                .max(Duration::compareTo)
-                .orElse(Duration.ZERO);
+        Duration delay = uses.isEmpty() ? Duration.ZERO : limiter.start(uses);
         if (!delay.isZero()) {
             uses.clear(); // A refused request does not count.
             throw S3Error.SLOW_DOWN
@@ -131,7 +128,6 @@ final class RequestUsageMeter {
                     .withHeader(
                             "retry-after", Long.toString(delay.plusMillis(999).toSeconds()));
         }
-        uses.forEach(RateLimiter.RequestCharge::start);
     }
 
     private RateLimiter.@Nullable RequestCharge use(String name, @Nullable String own, String scope, boolean read) {

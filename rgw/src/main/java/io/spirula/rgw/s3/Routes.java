@@ -88,7 +88,7 @@ final class Routes {
 
     private final Set<GatewayApi> apis;
 
-    Routes(Executor reactor, Set<GatewayApi> apis) {
+    Routes(Executor reactor, Set<GatewayApi> apis, long heapBytes) {
         this.apis = apis;
         add("service GET", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets");
         add("service HEAD", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets"); // Load balancers probe with it.
@@ -99,7 +99,7 @@ final class Routes {
         add("bucket PUT", new CreateBucket(), CREATE_BUCKET, "create_bucket");
         add("bucket DELETE", new DeleteBucket(), DELETE_BUCKET);
         add("bucket HEAD", new HeadBucket(), LIST_BUCKET, "stat_bucket");
-        add("bucket GET", new ListObjects(reactor), LIST_BUCKET, "list_bucket");
+        add("bucket GET", new ListObjects(reactor, heapBytes), LIST_BUCKET, "list_bucket");
         add("bucket GET versions", new ListObjectVersions(), LIST_BUCKET_VERSIONS, "list_bucket");
         add("bucket GET uploads", new ListMultipartUploads(), LIST_BUCKET_MULTIPART_UPLOADS, "list_bucket_multiparts");
         add("bucket GET location", new GetBucketLocation(), GET_BUCKET_LOCATION);

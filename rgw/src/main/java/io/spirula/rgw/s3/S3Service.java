@@ -50,11 +50,13 @@ import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.util.HexFormat;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,8 +86,15 @@ public final class S3Service {
     private final S3ServiceOptions options;
     private final AccessLog log;
     private final RequestCounters counters;
+
+    /**
+     * The source of request IDs, which need not be secret. The gateway's own source takes a lock that all threads
+     * share.
+     */
+    private final RandomGenerator requestIds;
+
     private final AdmissionControl admission;
-    private final RequestBodyBudget anonymousDocuments = new RequestBodyBudget();
+    private final RequestBodyBudget anonymousDocuments;
 
     /**
      * Creates the S3 request handler without fair scheduling between users.
@@ -113,19 +122,38 @@ public final class S3Service {
             RequestTargetParser targetParser,
             S3ServiceOptions options,
             @Nullable LongSupplier cpuNanos) {
-        this.admission =
-                new AdmissionControl(reactor, cpuNanos, Runtime.getRuntime().maxMemory());
+        this(gateway, reactor, authenticator, targetParser, options, cpuNanos, null);
+    }
+
+    /** @param main the handler on the main reactor, whose rate limits and counters this one shares; null for itself */
+    private S3Service(
+            GatewayStorageLayer gateway,
+            Reactor reactor,
+            Authenticator authenticator,
+            RequestTargetParser targetParser,
+            S3ServiceOptions options,
+            @Nullable LongSupplier cpuNanos,
+            @Nullable S3Service main) {
+        this.admission = new AdmissionControl(reactor, cpuNanos, gateway.heapBytes());
+        this.anonymousDocuments = new RequestBodyBudget(gateway.heapBytes());
         this.reactor = reactor;
-        this.routes = new Routes(reactor, options.apis());
+        this.routes = new Routes(reactor, options.apis(), gateway.heapBytes());
         this.options = options;
-        this.limiter = new RateLimiter(gateway.clock());
+        this.limiter = main == null ? new RateLimiter(gateway.clock()) : main.limiter;
         this.admin = new AdminApi(gateway, new UserAdmin(gateway, options.userDefaults()), options.adminEntry());
         this.gateway = gateway;
+        this.requestIds = new SplittableRandom(HexFormat.fromHexDigitsToLong(gateway.uniqueName(), 0, 16));
         this.authenticator = authenticator;
         this.targetParser = targetParser;
         this.callers = new CallerResolver(gateway);
         this.log = new AccessLog(new LogObjectWriter(gateway, access));
-        this.counters = new RequestCounters(gateway::backgroundFailures);
+        this.counters = main == null ? new RequestCounters(gateway::backgroundFailures) : main.counters;
+    }
+
+    /** Returns the handler for a further reactor of this gateway. Rate limits and counters apply to both together. */
+    public S3Service onReactor(
+            GatewayStorageLayer layer, Reactor other, Authenticator itsAuthenticator, LongSupplier cpuNanos) {
+        return new S3Service(layer, other, itsAuthenticator, targetParser, options, cpuNanos, this);
     }
 
     /** Returns the performance counters of the requests. */
@@ -459,6 +487,8 @@ public final class S3Service {
     /** Returns a new request ID in the format of radosgw. */
     private String requestId() {
         String time = HexFormat.of().toHexDigits(gateway.clock().now().getEpochSecond(), 10);
-        return "tx" + gateway.uniqueName().substring(0, 21) + "-" + time + "-1-default";
+        String unique = HexFormat.of().toHexDigits(requestIds.nextLong(), 5)
+                + HexFormat.of().toHexDigits(requestIds.nextLong());
+        return "tx" + unique + "-" + time + "-1-default";
     }
 }

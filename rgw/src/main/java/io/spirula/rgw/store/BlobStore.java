@@ -17,6 +17,8 @@ public interface BlobStore {
      *
      * @param id a name that is unique among all blobs: up to 128 letters, digits, dots, hyphens and underscores
      * @param index the piece's number, from 0
+     * @param data may be in a {@link io.spirula.common.encoding.PooledBuffer}, which the store retains while it needs
+     *     it
      */
     CompletableFuture<Void> write(String id, long index, Bytes data);
 
@@ -34,6 +36,11 @@ public interface BlobStore {
      * {@link io.spirula.common.encoding.PooledBuffer}.
      */
     CompletableFuture<Bytes> read(String id, long index, int offset, int length);
+
+    /** Returns the most bytes that a download should read at a time. */
+    default int readBytes() {
+        return PIECE_BYTES;
+    }
 
     /** Removes a blob's first {@code pieces} pieces. Succeeds if some or all of them do not exist. */
     CompletableFuture<Void> remove(String id, long pieces);

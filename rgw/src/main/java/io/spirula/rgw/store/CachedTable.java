@@ -131,9 +131,7 @@ public final class CachedTable implements Table {
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         CompletableFuture<Boolean> result = table.commit(change);
         return result.handle((held, error) -> error != null || held).thenCompose(mayBeApplied -> {
-            // If the commit was rejected, the cached values of the cells that it expected may be stale.
-            invalidate(change.row(), change.expected().keySet());
-            invalidate(change.row(), change.values().keySet());
+            evict(change);
             List<CellAddress> old = change.values().keySet().stream()
                     .filter(cell -> !isNew(change, cell) && !isOnlyListed.test(change.row(), cell))
                     .toList();
@@ -141,6 +139,12 @@ public final class CachedTable implements Table {
                     ? result
                     : notices.send(encode(change.row(), old)).thenCompose(x -> result);
         });
+    }
+
+    /** Evicts the cells of a change that has ended. If it was rejected, the values that it expected may be stale. */
+    public void evict(RowCompareAndSet change) {
+        invalidate(change.row(), change.expected().keySet());
+        invalidate(change.row(), change.values().keySet());
     }
 
     private static boolean isNew(RowCompareAndSet change, CellAddress cell) {

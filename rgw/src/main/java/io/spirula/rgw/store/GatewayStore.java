@@ -1,5 +1,6 @@
 package io.spirula.rgw.store;
 
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.types.Uuid;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,13 @@ public interface GatewayStore extends AutoCloseable {
 
     /** Returns the blob store of a placement target, such as STANDARD; see {@link StorageClassPlacement}. */
     BlobStore blobs(String place);
+
+    /**
+     * Returns the buffers outside the heap in which uploads collect their pieces. A driver that keeps them has none.
+     */
+    default DataBufferPool buffers() {
+        return DataBufferPool.NONE;
+    }
 
     /**
      * Rejects a new object if the pool of its bucket index or of its data is known to be full. A full store still

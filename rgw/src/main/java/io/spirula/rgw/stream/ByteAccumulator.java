@@ -1,26 +1,42 @@
 package io.spirula.rgw.stream;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.encoding.PooledBuffer;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 
 /**
- * Concatenates the chunks of a stream in one array. Its memory use depends on the number of bytes, not on the number of
- * chunks.
+ * Concatenates the chunks of a stream in one buffer. Its memory use depends on the number of bytes, not on the number
+ * of chunks.
  */
 public final class ByteAccumulator {
-    private byte[] array;
+    private Bytes buffer;
     private int size;
 
     /**
      * Creates an empty accumulator.
      *
-     * @param capacity the expected number of bytes. If more arrive, the array grows to a power of two.
+     * @param capacity the expected number of bytes. If more arrive, the buffer grows to a power of two.
      */
     public ByteAccumulator(int capacity) {
-        array = new byte[capacity];
+        this(capacity, DataBufferPool.NONE);
+    }
+
+    /** Creates an empty accumulator with a buffer of a pool, if that has one. The caller must {@link #release} it. */
+    public ByteAccumulator(int capacity, DataBufferPool pool) {
+        Bytes pooled = pool.acquire(capacity);
+        buffer = pooled != null ? pooled : Bytes.zeros(capacity);
+        PooledBuffer.retain(buffer);
+    }
+
+    /** Gives up the buffer, which returns to its pool unless others have retained it. May be called more than once. */
+    public void release() {
+        PooledBuffer.release(buffer);
+        buffer = Bytes.EMPTY;
+        size = 0;
     }
 
     /**
@@ -42,25 +58,37 @@ public final class ByteAccumulator {
         return size;
     }
 
-    /** Returns the free part of the array, for {@link ByteSource#nextInto}. */
+    /** Returns the free part of the buffer, for {@link ByteSource#nextInto}. */
     public ByteBuffer space() {
-        return ByteBuffer.wrap(array, size, array.length - size);
+        return PooledBuffer.view(buffer).slice(size, buffer.size() - size);
     }
 
     /** Appends a piece. One that was put into the {@link #space} is not copied. */
     public void add(Bytes piece) {
-        int end = size + piece.size();
-        if (end > array.length) {
-            array = Arrays.copyOf(array, Integer.highestOneBit(2 * end - 1));
+        if (piece.isEmpty()) {
+            return;
         }
-        if (piece.backingArray() != array) {
-            piece.copyTo(array, size);
+        int end = size + piece.size();
+        if (!isInSpace(piece)) {
+            if (end > buffer.size()) {
+                Bytes larger = Bytes.zeros(Integer.highestOneBit(2 * end - 1));
+                PooledBuffer.view(larger).put(PooledBuffer.view(toBytes()));
+                PooledBuffer.release(buffer);
+                buffer = larger;
+            }
+            space().put(PooledBuffer.view(PooledBuffer.keep(piece))); // A pooled piece thereby returns to its pool.
         }
         size = end;
     }
 
-    /** Returns the bytes so far, without a copy. */
+    private boolean isInSpace(Bytes piece) {
+        MemorySegment bytes = MemorySegment.ofBuffer(PooledBuffer.view(piece));
+        MemorySegment space = MemorySegment.ofBuffer(space());
+        return bytes.equals(space) && bytes.byteSize() <= space.byteSize(); // Segments are equal if their starts are.
+    }
+
+    /** Returns the bytes so far, without a copy. Once a pooled buffer has been read, no more bytes may be added. */
     public Bytes toBytes() {
-        return Bytes.wrap(array, 0, size);
+        return buffer.slice(0, size);
     }
 }

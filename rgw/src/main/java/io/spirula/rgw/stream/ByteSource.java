@@ -21,7 +21,7 @@ public interface ByteSource {
 
     /**
      * Returns the next piece like {@link #next}. A source that has to copy its bytes anyway may put them at the
-     * position of {@code space}, a buffer in the heap, and return that part of the array.
+     * position of {@code space}, and return a view of that part. The view is valid as long as the buffer.
      */
     default CompletableFuture<Bytes> nextInto(ByteBuffer space) {
         return next();

@@ -37,7 +37,7 @@ class RouteAccessTest {
             "<LegalHold><Status>ON</Status></LegalHold>");
 
     static Set<String> routes() {
-        return new Routes(Runnable::run, GatewayApi.ALL).all().keySet();
+        return new Routes(Runnable::run, GatewayApi.ALL, 0).all().keySet();
     }
 
     /** Returns a gateway in which alice has a subuser with the key sub. */

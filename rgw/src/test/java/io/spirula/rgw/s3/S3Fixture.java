@@ -189,6 +189,14 @@ public final class S3Fixture {
         return service.handle(new Request(method, path, query, all, body, "192.0.2.7", secure));
     }
 
+    /** Returns the headers of a signed request, for a gateway behind a socket. */
+    public Headers signed(String user, String method, String target, String host) {
+        String[] parts = target.split("\\?", 2);
+        Headers all = headers("host", host);
+        sign(user, method, parts[0], parts.length > 1 ? parts[1] : "", all);
+        return all;
+    }
+
     /** Reads the rest of a response. */
     public static Answer read(Response response) {
         StringBuilder text = new StringBuilder();

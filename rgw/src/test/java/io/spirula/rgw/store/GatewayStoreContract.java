@@ -440,12 +440,17 @@ public abstract class GatewayStoreContract {
     }
 
     @Test
-    void lentDataCanBeWrittenAgain() throws Exception {
+    void aRetainedBufferCanBeWrittenTwiceAndThenReturnsToItsPool() throws Exception {
         Bytes data = random(100_000, 1);
-        Bytes lent = PooledBuffer.wrap(
-                ByteBuffer.allocateDirect(data.size()).put(data.toArray()).flip(), null, () -> {});
+        ByteBuffer buffer =
+                ByteBuffer.allocateDirect(data.size()).put(data.toArray()).flip();
+        CompletableFuture<ByteBuffer> reused = new CompletableFuture<>();
+        Bytes lent = PooledBuffer.wrap(buffer, null, () -> reused.complete(buffer.put(0, new byte[data.size()])));
+        PooledBuffer.retain(lent);
         get(blobs.write("blob", 0, lent));
         get(blobs.write("blob", 1, lent));
+        PooledBuffer.release(lent);
+        get(reused);
         assertThat(get(blobs.read("blob", 1, 0, data.size()))).isEqualTo(data);
     }
 

@@ -100,6 +100,12 @@ public final class RgwConf {
             .flags("startup")
             .about("networks to which a gateway sends events over HTTP; empty for all but"
                     + " loopback and link-local addresses");
+    public static final Setting<Long> RGW_REACTORS = ALL.integer("rgw_reactors", INT, 0)
+            .min("0")
+            .max("64")
+            .services("rgw")
+            .flags("startup")
+            .about("threads that serve requests; 0 for one for each processor and each 256 MiB of heap");
     public static final Setting<String> RGW_REMOTE_ADDR_PARAM = ALL.text("rgw_remote_addr_param", "REMOTE_ADDR")
             .services("rgw")
             .seeAlso("rgw_enable_ops_log")

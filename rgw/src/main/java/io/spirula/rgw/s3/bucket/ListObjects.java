@@ -40,9 +40,10 @@ public final class ListObjects implements S3Operation {
      * Creates the ListObjects operation with an empty cache of listing pages.
      *
      * @param reactor the reactor on which the gateway's store completes its futures
+     * @param heapBytes that reactor's share of the heap
      */
-    public ListObjects(Executor reactor) {
-        cache = new ListingCache(reactor, Runtime.getRuntime().maxMemory() / HEAP_PER_CACHE);
+    public ListObjects(Executor reactor, long heapBytes) {
+        cache = new ListingCache(reactor, heapBytes / HEAP_PER_CACHE);
     }
 
     @Override

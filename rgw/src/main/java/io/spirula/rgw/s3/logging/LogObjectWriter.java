@@ -201,7 +201,7 @@ public final class LogObjectWriter {
      * no request's budget covers.
      */
     private <T> CompletableFuture<T> serializedPerOwner(Bucket source, Supplier<CompletableFuture<T>> work) {
-        return gateway.queues("logs").add(Bytes.of(source.owner()), work);
+        return gateway.serialized("logs", Bytes.of(source.owner()), work);
     }
 
     private CompletableFuture<String> flush(

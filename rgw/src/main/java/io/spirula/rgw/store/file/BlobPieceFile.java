@@ -1,6 +1,8 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.rgw.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +18,7 @@ import java.util.Arrays;
  */
 final class BlobPieceFile {
     private static final int SUM_BYTES = 4;
-    /** The size in bytes of one read or write. The JDK copies as much to a buffer outside the heap. */
+    /** The size in bytes of one read or write, which the JDK may copy to a buffer outside the heap. */
     private static final int STEP = 256 << 10;
 
     private BlobPieceFile() {}
@@ -26,10 +28,10 @@ final class BlobPieceFile {
         ByteBuffer end = ByteBuffer.allocate(sums.length * SUM_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         end.asIntBuffer().put(sums);
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            ByteBuffer rest = ByteBuffer.wrap(data.backingArray(), data.backingOffset(), data.size());
+            ByteBuffer rest = PooledBuffer.view(data);
             int limit = rest.limit();
             while (rest.position() < limit) {
-                rest.limit(Math.min(limit, rest.position() + STEP));
+                rest.limit(rest.isDirect() ? limit : Math.min(limit, rest.position() + STEP));
                 out.write(rest);
             }
             while (end.hasRemaining()) {
@@ -41,8 +43,12 @@ final class BlobPieceFile {
         }
     }
 
-    /** Returns up to {@code length} bytes from {@code from} on. Throws {@link StoreException} if they are damaged. */
-    static Bytes read(Path file, int from, int length) throws IOException {
+    /**
+     * Returns up to {@code length} bytes from {@code from} on, in a buffer of the pool if it has one.
+     *
+     * @throws StoreException if they are damaged
+     */
+    static Bytes read(Path file, int from, int length, DataBufferPool buffers) throws IOException {
         try (FileChannel in = FileChannel.open(file)) {
             long fileSize = in.size();
             int blocks = Math.toIntExact(
@@ -55,30 +61,35 @@ final class BlobPieceFile {
             int firstBlock = from / Bytes.CRC_BLOCK_BYTES;
             int lastBlock = (end - 1) / Bytes.CRC_BLOCK_BYTES;
             int start = firstBlock * Bytes.CRC_BLOCK_BYTES;
-            byte[] data = read(in, start, Math.min(size, (lastBlock + 1) * Bytes.CRC_BLOCK_BYTES) - start);
+            ByteBuffer stored = ByteBuffer.allocate((lastBlock + 1 - firstBlock) * SUM_BYTES);
+            read(in, size + firstBlock * SUM_BYTES, stored);
             int[] sums = new int[lastBlock + 1 - firstBlock];
-            ByteBuffer.wrap(read(in, size + firstBlock * SUM_BYTES, sums.length * SUM_BYTES))
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .asIntBuffer()
-                    .get(sums);
-            Bytes read = Bytes.wrap(data);
-            if (!Arrays.equals(sums, read.sums())) {
+            stored.flip().order(ByteOrder.LITTLE_ENDIAN).asIntBuffer().get(sums);
+            Bytes data = read(in, start, Math.min(size, (lastBlock + 1) * Bytes.CRC_BLOCK_BYTES) - start, buffers);
+            if (!Arrays.equals(sums, data.sums())) {
                 throw new StoreException("the file '" + file + "' is damaged: its checksum is wrong");
             }
-            return read.slice(from - start, end - from);
+            return data.slice(from - start, end - from);
         }
     }
 
-    private static byte[] read(FileChannel in, int at, int length) throws IOException {
-        byte[] data = new byte[length];
-        int done = 0;
-        while (done < length) {
-            int read = in.read(ByteBuffer.wrap(data, done, Math.min(STEP, length - done)), (long) at + done);
-            if (read < 0) {
-                throw new IOException("the file ends early");
-            }
-            done += read;
+    private static Bytes read(FileChannel in, int at, int length, DataBufferPool buffers) throws IOException {
+        Bytes pooled = buffers.acquire(length);
+        Bytes data = pooled != null ? pooled : Bytes.zeros(length);
+        ByteBuffer view = PooledBuffer.view(data);
+        for (int done = 0; done < length; done += STEP) {
+            int step = Math.min(STEP, length - done);
+            read(in, at + done, view.slice(done, step));
+            PooledBuffer.filled(data, done + step);
         }
         return data;
+    }
+
+    private static void read(FileChannel in, long at, ByteBuffer into) throws IOException {
+        while (into.hasRemaining()) {
+            if (in.read(into, at + into.position()) < 0) {
+                throw new IOException("the file ends early");
+            }
+        }
     }
 }

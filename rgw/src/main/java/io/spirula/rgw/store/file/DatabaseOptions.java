@@ -33,6 +33,9 @@ final class DatabaseOptions {
                 .setAvoidFlushDuringShutdown(true)
                 .setWriteBufferSize(16 << 20)
                 .setMaxWriteBufferNumber(4)
+                // Each upload looks for a key that usually does not exist.
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(0.01)
                 .setMaxBackgroundJobs(2)
                 .setLevelCompactionDynamicLevelBytes(true)
                 .setSkipStatsUpdateOnDbOpen(true)

@@ -25,6 +25,16 @@ final class DiskIoThreadPool {
         threads.allowCoreThreadTimeOut(true);
     }
 
+    private DiskIoThreadPool(ThreadPoolExecutor threads, DiskIoTimeouts answers) {
+        this.threads = threads;
+        this.answers = answers;
+    }
+
+    /** Returns a view of the same threads that answers on another reactor. */
+    DiskIoThreadPool on(DiskIoTimeouts other) {
+        return new DiskIoThreadPool(threads, other);
+    }
+
     /** Runs {@code work} on one of the threads, and completes the returned future on the reactor. */
     <T> CompletableFuture<T> run(Supplier<T> work) {
         CompletableFuture<T> answer = answers.begin();

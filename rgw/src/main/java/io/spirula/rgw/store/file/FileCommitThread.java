@@ -1,9 +1,12 @@
 package io.spirula.rgw.store.file;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.FutureFailures;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -20,10 +23,12 @@ final class FileCommitThread {
     private static final class QueuedCommit<T> {
         private final Function<CommitBatch, T> change;
         private final CompletableFuture<T> answer;
+        private final Reactor reactor;
         private @Nullable T result;
         private @Nullable StoreException failure;
 
-        QueuedCommit(Function<CommitBatch, T> change, CompletableFuture<T> answer) {
+        QueuedCommit(Function<CommitBatch, T> change, CompletableFuture<T> answer, Reactor reactor) {
+            this.reactor = reactor;
             this.change = change;
             this.answer = answer;
         }
@@ -45,28 +50,26 @@ final class FileCommitThread {
     }
 
     private final MetadataDatabase db;
-    private final DiskIoTimeouts answers;
     private final Thread thread = new Thread(this::run, "rgw-store-commit");
     private final Object lock = new Object();
     private List<QueuedCommit<?>> queue = new ArrayList<>();
     private boolean stopping;
 
-    FileCommitThread(MetadataDatabase db, DiskIoTimeouts answers) {
+    FileCommitThread(MetadataDatabase db) {
         this.db = db;
-        this.answers = answers;
         thread.setDaemon(true);
         thread.start();
     }
 
     /**
-     * Queues a change. The future completes on the reactor with the change's result when it is durable. A change must
-     * not write anything before it throws an exception.
+     * Queues a change. The future completes on the reactor of {@code answers} with the change's result when it is
+     * durable. A change must not write anything before it throws an exception.
      */
-    <T> CompletableFuture<T> commit(Function<CommitBatch, T> change) {
+    <T> CompletableFuture<T> commit(Function<CommitBatch, T> change, DiskIoTimeouts answers) {
         CompletableFuture<T> answer = answers.begin();
         synchronized (lock) {
             if (!stopping && queue.size() < MAX_QUEUED) {
-                queue.add(new QueuedCommit<>(change, answer));
+                queue.add(new QueuedCommit<>(change, answer, answers.reactor()));
                 lock.notifyAll();
                 return answer;
             }
@@ -96,9 +99,12 @@ final class FileCommitThread {
         } catch (RuntimeException | OutOfMemoryError e) {
             failure = DiskIoThreadPool.failure(e);
         }
-        List<QueuedCommit<?>> done = group.subList(from, to);
         StoreException why = failure;
-        answers.reactor().execute(() -> done.forEach(one -> one.complete(why)));
+        Map<Reactor, List<QueuedCommit<?>>> done = new IdentityHashMap<>(2);
+        for (QueuedCommit<?> one : group.subList(from, to)) {
+            done.computeIfAbsent(one.reactor, _ -> new ArrayList<>()).add(one);
+        }
+        done.forEach((reactor, its) -> reactor.execute(() -> its.forEach(one -> one.complete(why))));
         return to;
     }
 

@@ -1,8 +1,10 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.store.DirectoryFsync;
+import io.spirula.common.store.InlineReadPolicy;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The storage driver of a standalone gateway, in one local directory. Only one process can open it at a time. */
@@ -62,15 +65,21 @@ public final class FileStore implements GatewayStore {
     final Reactor reactor;
     final MetadataDatabase db;
     final FreeSpaceReserve space;
-    final FileCommitThread committer;
+    final InlineReadPolicy inlineReads;
     /** The threads that read tables and blobs. */
     final DiskIoThreadPool readers;
     /** The threads that write and remove blobs. */
     final DiskIoThreadPool writers;
 
     private final Path directory;
-    private final Map<String, FileBlobStore> blobs = new ConcurrentHashMap<>();
-    private final CacheInvalidationChannel notices = new LocalCacheInvalidationChannel();
+    private final FileCommitThread committer;
+    private final DiskIoTimeouts answers;
+    private final Map<String, BlobDirectory> blobs;
+    private final CacheInvalidationChannel notices;
+    private final DataBufferPool buffers;
+    /** Whether this is the view of another instance, which owns the files and the threads. */
+    private final boolean isView;
+
     private final FileChannel lock;
     private final DamageLog damageLog;
     private final DatabaseScrubber scrubber;
@@ -81,7 +90,12 @@ public final class FileStore implements GatewayStore {
         this.directory = directory;
         this.durable = durable;
         this.reactor = reactor;
+        inlineReads = new InlineReadPolicy(reactor.clock()::nanoTime, new ThreadDiskReads());
         this.lock = lock;
+        isView = false;
+        blobs = new ConcurrentHashMap<>();
+        notices = new LocalCacheInvalidationChannel();
+        buffers = DataBufferPool.create();
         space = new FreeSpaceReserve(directory);
         damageLog = new DamageLog(directory, reactor.clock());
         db = MetadataDatabase.open(directory, durable, damageLog);
@@ -101,10 +115,40 @@ public final class FileStore implements GatewayStore {
             throw e;
         }
         scrubber.start();
-        DiskIoTimeouts answers = new DiskIoTimeouts(reactor, DEADLINE);
-        committer = new FileCommitThread(db, answers);
+        answers = new DiskIoTimeouts(reactor, DEADLINE);
+        committer = new FileCommitThread(db);
         readers = new DiskIoThreadPool("rgw-store-read", READERS, answers);
         writers = new DiskIoThreadPool("rgw-store-write", WRITERS, answers);
+    }
+
+    private FileStore(FileStore owner, Reactor reactor) {
+        this.reactor = reactor;
+        inlineReads = new InlineReadPolicy(reactor.clock()::nanoTime, new ThreadDiskReads());
+        isView = true;
+        answers = new DiskIoTimeouts(reactor, DEADLINE);
+        readers = owner.readers.on(answers);
+        writers = owner.writers.on(answers);
+        directory = owner.directory;
+        durable = owner.durable;
+        lock = owner.lock;
+        blobs = owner.blobs;
+        notices = owner.notices;
+        buffers = owner.buffers;
+        space = owner.space;
+        damageLog = owner.damageLog;
+        db = owner.db;
+        scrubber = owner.scrubber;
+        committer = owner.committer;
+    }
+
+    /** Returns a view of this store whose futures complete on another reactor. It is closed with this store. */
+    public GatewayStore on(Reactor other) {
+        return new FileStore(this, other);
+    }
+
+    /** Queues a change of the database. The future completes on the reactor when the change is durable. */
+    <T> CompletableFuture<T> commit(Function<CommitBatch, T> change) {
+        return committer.commit(change, answers);
     }
 
     /**
@@ -231,7 +275,14 @@ public final class FileStore implements GatewayStore {
 
     @Override
     public BlobStore blobs(String place) {
-        return blobs.computeIfAbsent(StoreNameValidator.check(place), name -> new FileBlobStore(this, name));
+        return new FileBlobStore(
+                this,
+                blobs.computeIfAbsent(place, _ -> new BlobDirectory(blobDirectory(), StoreNameValidator.check(place))));
+    }
+
+    @Override
+    public DataBufferPool buffers() {
+        return buffers;
     }
 
     @Override
@@ -244,7 +295,7 @@ public final class FileStore implements GatewayStore {
         long now = reactor.clock().nanoTime();
         if (probe == null || probe.isDone() && now - probeNanos >= PROBE_PERIOD.toNanos()) {
             probeNanos = now;
-            probe = committer.commit(batch -> {
+            probe = commit(batch -> {
                 space.require(0);
                 batch.put(PROBE, Bytes.EMPTY);
                 return null;
@@ -255,7 +306,7 @@ public final class FileStore implements GatewayStore {
 
     @Override
     public long backgroundFailures() {
-        return damageLog.warnings();
+        return isView ? 0 : damageLog.warnings();
     }
 
     /**
@@ -287,6 +338,9 @@ public final class FileStore implements GatewayStore {
     /** Refuses new work, finishes the queued work, and closes the store. */
     @Override
     public void close() {
+        if (isView) {
+            return;
+        }
         writers.close(CLOSE_TIMEOUT_S);
         committer.close(CLOSE_TIMEOUT_S);
         readers.close(CLOSE_TIMEOUT_S);

@@ -3,6 +3,7 @@ package io.spirula.rgw.store.file;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.store.InlineReadPolicy;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One table of a {@link FileStore}. */
@@ -30,7 +32,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     CompletableFuture<Void> create() {
-        return store.committer.commit(batch -> {
+        return store.commit(batch -> {
             if (batch.find(keys.table()) == null) {
                 store.space.require(0);
                 batch.put(keys.table(), Bytes.EMPTY);
@@ -40,7 +42,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     CompletableFuture<Void> drop() {
-        return store.committer.commit(batch -> {
+        return store.commit(batch -> {
             if (batch.find(keys.table()) != null) {
                 batch.removeRange(keys.table(), keys.end());
             }
@@ -67,20 +69,37 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
         return Objects.equals(mark, SEALED);
     }
 
-    /** Reads inline if called on the reactor and RocksDB has the values in memory; otherwise on a reader thread. */
+    /**
+     * Reads on the reactor if the values are in RocksDB's memory or likely in the page cache, else on a reader thread.
+     */
     @Override
     public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
-        if (store.reactor.isCurrent()) {
-            try {
-                Map<CellAddress, Bytes> found = read(row, cells, store.db::findAllInMemory);
-                if (found != null) {
-                    return CompletableFuture.completedFuture(found);
-                }
-            } catch (StoreException e) {
-                return CompletableFuture.failedFuture(e);
-            }
+        if (!store.reactor.isCurrent()) {
+            return store.readers.run(() -> Objects.requireNonNull(read(row, cells, store.db::findAll)));
         }
-        return store.readers.run(() -> Objects.requireNonNull(read(row, cells, store.db::findAll)));
+        InlineReadPolicy policy = store.inlineReads;
+        try {
+            Map<CellAddress, Bytes> found = policy.areAllowed()
+                    ? policy.<@Nullable Map<CellAddress, Bytes>>time(
+                            () -> read(row, cells, keys -> store.db.tryFindAll(keys, true)))
+                    : read(row, cells, keys -> store.db.tryFindAll(keys, false));
+            if (found != null) {
+                return CompletableFuture.completedFuture(found);
+            }
+        } catch (StoreException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        record TimedRead(Map<CellAddress, Bytes> found, long waitedNanos) {}
+        return store.readers
+                .run(() -> {
+                    LongSupplier waited = policy.startElsewhere();
+                    Map<CellAddress, Bytes> found = Objects.requireNonNull(read(row, cells, store.db::findAll));
+                    return new TimedRead(found, waited.getAsLong());
+                })
+                .thenApply(read -> {
+                    policy.waited(read.waitedNanos);
+                    return read.found;
+                });
     }
 
     /**
@@ -157,7 +176,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
 
     @Override
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
-        return store.committer.commit(batch -> apply(change, batch));
+        return store.commit(batch -> apply(change, batch));
     }
 
     private boolean apply(RowCompareAndSet change, CommitBatch batch) {
@@ -204,7 +223,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
 
     @Override
     public CompletableFuture<Boolean> seal(TableSection section) {
-        return store.committer.commit(batch -> {
+        return store.commit(batch -> {
             if (isSealed(batch)) {
                 return true;
             }

@@ -14,7 +14,6 @@ import io.spirula.rgw.store.TableSection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +40,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -367,21 +367,20 @@ final class MetadataDatabase implements AutoCloseable {
     }
 
     /**
-     * Reads keys like {@link #findAll}, but only from RocksDB's memtables and block cache. Returns null if disk I/O
-     * would be needed.
+     * Reads keys like {@link #findAll}, but without waiting for a repair. Returns null if that is not possible, or if
+     * the read fails; {@link #findAll} then tells why.
+     *
+     * @param mayReadFiles whether to read more than RocksDB's memtables and block cache
      */
     @Nullable
-    Map<Bytes, Bytes> findAllInMemory(Collection<Bytes> keys) {
+    Map<Bytes, Bytes> tryFindAll(Collection<Bytes> keys, boolean mayReadFiles) {
         if (!use.readLock().tryLock()) { // A repair is opening the database again.
             return null;
         }
         try {
-            return findAll(requireOpen(), keys, cached);
-        } catch (RocksDBException e) {
-            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
-                return null;
-            }
-            throw failure(e);
+            return findAll(requireOpen(), keys, mayReadFiles ? read : cached);
+        } catch (RocksDBException | StoreException e) {
+            return null;
         } finally {
             use.readLock().unlock();
         }
@@ -389,23 +388,24 @@ final class MetadataDatabase implements AutoCloseable {
 
     private static Map<Bytes, Bytes> findAll(RocksDB db, Collection<Bytes> keys, ReadOptions how)
             throws RocksDBException {
-        Map<Bytes, Bytes> found = new HashMap<>();
         if (keys.size() == 1) {
-            Bytes key = keys.iterator().next();
+            return findEach(db, keys, how);
+        }
+        Snapshot state = db.getSnapshot();
+        try (ReadOptions consistent = new ReadOptions(how).setSnapshot(state)) {
+            return findEach(db, keys, consistent);
+        } finally {
+            db.releaseSnapshot(state);
+        }
+    }
+
+    private static Map<Bytes, Bytes> findEach(RocksDB db, Collection<Bytes> keys, ReadOptions how)
+            throws RocksDBException {
+        Map<Bytes, Bytes> found = new HashMap<>();
+        for (Bytes key : keys) {
             byte[] value = db.get(how, key.toReadOnlyArray());
             if (value != null) {
                 found.put(key, Bytes.wrap(value));
-            }
-            return found;
-        }
-        try (RocksIterator at = db.newIterator(how)) { // An iterator sees one state of the database.
-            for (Bytes key : keys) {
-                at.seek(key.toReadOnlyArray());
-                if (!at.isValid()) {
-                    at.status();
-                } else if (Arrays.equals(at.key(), key.toReadOnlyArray())) {
-                    found.put(key, Bytes.wrap(at.value()));
-                }
             }
         }
         return found;

@@ -47,10 +47,10 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
     @Override
     public CompletableFuture<Void> write(String id, long index, Bytes data, Map<String, Bytes> attributes) {
         Bytes object = object(id, index);
-        PooledBuffer.keep(data); // The data may come from a read, and the write may have to be sent again.
         WriteOperation operation = new WriteOperation().writeFull(data);
         attributes.forEach(operation::setXattr);
-        return context.call(() -> operate(object, operation));
+        PooledBuffer.retain(data); // The write may have to be sent again.
+        return context.call(() -> operate(object, operation)).whenComplete((_, _) -> PooledBuffer.release(data));
     }
 
     /** Implements {@link StoreRepair#attributes}. */

@@ -1,5 +1,6 @@
 package io.spirula.rgw.store.rados;
 
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -39,6 +40,7 @@ public final class RadosStore implements GatewayStore {
     private final RadosStoreContext context;
     private final AsyncRados rados;
     private final Uuid fsid;
+    private final DataBufferPool buffers;
     private final Supplier<OsdMap> osdMap;
     /** The gateway's own pools, and those of the storage classes that were used so far. */
     private final Map<String, AsyncIoCtx> pools;
@@ -46,7 +48,8 @@ public final class RadosStore implements GatewayStore {
     private final RadosCacheInvalidationChannel notices;
     private final Map<String, ShardMap> tables = new LruMap<>(KNOWN_TABLES);
 
-    private RadosStore(RadosStoreContext context, Rados client, Map<String, AsyncIoCtx> pools) {
+    private RadosStore(RadosStoreContext context, Rados client, Map<String, AsyncIoCtx> pools, DataBufferPool buffers) {
+        this.buffers = buffers;
         this.fsid = client.fsid();
         this.rados = client.async();
         this.osdMap = () -> RadosInternals.osdMap(client);
@@ -66,6 +69,12 @@ public final class RadosStore implements GatewayStore {
      */
     public static CompletableFuture<RadosStore> open(
             Rados rados, RadosEnvironment environment, RadosStoreSettings settings) {
+        return open(rados, environment, settings, DataBufferPool.NONE);
+    }
+
+    /** Opens the store with a pool of {@linkplain #buffers buffers for uploads}. */
+    public static CompletableFuture<RadosStore> open(
+            Rados rados, RadosEnvironment environment, RadosStoreSettings settings, DataBufferPool buffers) {
         AsyncRados async = rados.async();
         Resharder resharder = new Resharder(environment.reactor(), environment.random(), settings);
         RadosStoreContext context =
@@ -78,7 +87,7 @@ public final class RadosStore implements GatewayStore {
         return GatewayPools.create(async)
                 .thenCompose(v -> AsyncLoop.each(names, open))
                 .handle(RadosErrors::translate)
-                .thenApply(v -> new RadosStore(context, rados, pools));
+                .thenApply(v -> new RadosStore(context, rados, pools, buffers));
     }
 
     private AsyncIoCtx pool(String name) {
@@ -123,6 +132,11 @@ public final class RadosStore implements GatewayStore {
     @Override
     public BlobStore blobs(String place) {
         return blobStore(place);
+    }
+
+    @Override
+    public DataBufferPool buffers() {
+        return buffers;
     }
 
     private RadosBlobStore blobStore(String place) {

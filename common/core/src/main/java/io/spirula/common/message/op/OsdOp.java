@@ -3,6 +3,7 @@ package io.spirula.common.message.op;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.maps.ObjectLocator;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.Message;
@@ -69,6 +70,9 @@ public record OsdOp(
     public static final int FLAG_RETURNVEC = 0x4000000;
     public static final int FLAG_SUPPORTSPOOLEIO = 0x8000000;
 
+    /** The size up to which the inputs of several operations are joined by a copy. */
+    private static final int LARGEST_COPIED_BYTES = 32 << 10;
+
     public static final MessageType<OsdOp> TYPE = new MessageType<>(42, "MOSDOp", 8, 3, OsdOp::encode, OsdOp::decode);
 
     public OsdOp {
@@ -87,10 +91,16 @@ public record OsdOp(
                 .put(ObjectLocator.CODEC, locator())
                 .bytes(object.name())
                 .u16(ops.size());
+        List<Bytes> inputs = new ArrayList<>(ops.size());
+        long inputBytes = 0;
         for (ObjectOp op : ops) {
             ObjectOp.encodeHeader(op.code(), op.flags(), op.args(), op.input().size(), out);
-            out.data(op.input());
+            if (!op.input().isEmpty()) {
+                inputs.add(op.input());
+                inputBytes += op.input().size();
+            }
         }
+        out.data(inputBytes > LARGEST_COPIED_BYTES ? ScatteredBytes.join(inputs) : Bytes.concat(inputs));
         out.u64(object.snap()).put(SnapContext.CODEC, snaps).u32(retryAttempt).u64(features);
     }
 

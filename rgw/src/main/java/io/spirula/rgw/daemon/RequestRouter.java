@@ -1,0 +1,41 @@
+package io.spirula.rgw.daemon;
+
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.http.HttpHandler;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.s3.S3Service;
+import io.spirula.rgw.stream.ReactorLink;
+import io.spirula.rgw.sync.MultisiteAgent;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Passes the requests that arrive on one reactor to the health check, to S3 or to the replication.
+ *
+ * @param main the link to the main reactor, on which {@code site} runs
+ */
+record RequestRouter(
+        GatewayStorageLayer gateway, HealthEndpoint health, S3Service service, MultisiteAgent site, ReactorLink main)
+        implements HttpHandler {
+    @Override
+    public CompletableFuture<Response> handle(Request request) {
+        if (health.serves(request)) {
+            return health.answer();
+        }
+        if (health.guards(request)) {
+            return health.ifWritable(() -> service.handle(request));
+        }
+        return MultisiteAgent.serves(request) ? serveZone(request) : service.handle(request);
+    }
+
+    private CompletableFuture<Response> serveZone(Request request) {
+        Request passed = request.withBody(main.reversed().view(request.body()));
+        return main.call(() -> site.handle(passed)).thenApply(response -> {
+            if (response.status() == S3Error.ACCESS_DENIED.status()) {
+                gateway.denials().add(null, request, "sync");
+            }
+            return new Response(response.status(), response.headers(), main.view(response.body()), response.length());
+        });
+    }
+}
