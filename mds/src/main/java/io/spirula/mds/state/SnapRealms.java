@@ -26,9 +26,10 @@ public record SnapRealms(SnapshotTable snapshots, InodeCache cache) {
     /** The number of directories with names of one file that are examined for snapshots. */
     public static final int MAX_LINK_DIRECTORIES = 64;
 
-    private static final long MOVED_SEQ_OFFSET = SnapshotTable.SEQ_STEP / 2;
-    private static final long MAX_DEPTH_SEQ_OFFSET = MOVED_SEQ_OFFSET - 4;
-    private static final long FILE_SEQ_OFFSET = SnapshotTable.SEQ_STEP - 2;
+    /** The distance of a realm's sequence number below the root's. It is less once the realm has moved. */
+    private static final int BELOW_ROOT = 4;
+
+    private static final int MOVED_BELOW_ROOT = 2;
 
     /**
      * Returns whether an inode is the root of a snap realm. A directory with a quota is one, because clients find the
@@ -197,10 +198,10 @@ public record SnapRealms(SnapshotTable snapshots, InodeCache cache) {
      * Returns the snap realm of an inode, followed by that realm's ancestors. A null inode stands for the root.
      *
      * <p>Clients take a description only if its sequence number is higher than the one that they know. So the numbers
-     * rise with each change of the snapshots, and again if a realm moves afterwards. They also differ between a realm
-     * and its ancestors: the kernel keeps the old snap context of a realm whose new number that context has already
-     * inherited. The realm of a file can be out of date at a client, so its number is above those of all directories,
-     * including its former ancestors. Source: build_snap_context in Linux's fs/ceph/snap.c.
+     * rise with each change of the snapshots, and again if a realm moves afterwards. All are below the root's. A snap
+     * context has the highest number of a realm and its ancestors, and the kernel keeps a context whose number equals
+     * the realm's own. So no realm may get a number that it could have inherited, not even from a former ancestor.
+     * Source: build_snap_context in Linux's fs/ceph/snap.c.
      *
      * @param isRepetition whether to raise all numbers by one, so that a kernel builds the snap contexts even if it has
      *     had other ancestors for the realms
@@ -214,17 +215,13 @@ public record SnapRealms(SnapshotTable snapshots, InodeCache cache) {
         List<SnapRealm> realms = new ArrayList<>();
         realms.add(new SnapRealm(FilePath.ROOT_INO, 1, 0, 1, seq, ownIds(FilePath.ROOT_INO), List.of()));
         for (Inode root : roots.reversed()) {
-            realms.add(describe(root, realms.getLast().ino(), seq + seqOffset(root, realms.size())));
+            realms.add(describe(root, realms.getLast().ino(), Math.max(1, seq - belowRoot(root))));
         }
         return realms.reversed();
     }
 
-    private long seqOffset(Inode root, int depth) {
-        if (!root.attributes().isDirectory()) {
-            return FILE_SEQ_OFFSET;
-        }
-        boolean hasJustMoved = root.inherited.since() > snapshots.seq();
-        return Math.min(2L * depth, MAX_DEPTH_SEQ_OFFSET) + (hasJustMoved ? MOVED_SEQ_OFFSET : 0);
+    private int belowRoot(Inode realm) {
+        return realm.inherited.since() > snapshots.seq() ? MOVED_BELOW_ROOT : BELOW_ROOT;
     }
 
     private SnapRealm describe(Inode root, long parent, long seq) {

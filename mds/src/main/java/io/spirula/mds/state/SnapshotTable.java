@@ -32,9 +32,9 @@ public final class SnapshotTable {
 
     /**
      * The step by which each change advances the sequence number. The numbers in between are those of the
-     * {@linkplain SnapRealms#trace snap realms} until the next change.
+     * {@linkplain SnapRealms#trace snap realms}.
      */
-    public static final int SEQ_STEP = 8192;
+    public static final int SEQ_STEP = 8;
 
     private static final int RECORD_VERSION = 4;
     private static final Bytes KEY = Bytes.of("snapshots");

@@ -123,18 +123,19 @@ class SnapRealmsTest {
     }
 
     /** The kernel does not build a realm's snap context again if the context has the realm's new number already. */
-    @Test
-    void theRealmOfAFileHasAHigherNumberThanItsFormerAncestors() {
+    @ParameterizedTest
+    @CsvSource({"ann/d/f, ben/f", "ann/d, d"})
+    void aRealmNeverGetsANumberThatItCouldHaveInherited(String from, String to) {
         fs.writeFile("ann/d/f", 1);
         call(MdsOp.LINK, "cay/f", "ann/d/f");
         snapshot("ann");
-        snapshot("ben");
+        snapshot("ann/d");
+        long outdated = traceOf(from).getFirst().seq();
         snapshot("cay");
-        call(MdsOp.RENAME, "ben/d", "ann/d");
-        long inherited = traceOf("ben/d").getFirst().seq();
-        call(MdsOp.RENAME, "ben/f", "ben/d/f");
+        long inherited = traceOf("ann").stream().mapToLong(SnapRealm::seq).max().orElseThrow();
+        call(MdsOp.RENAME, to, from);
 
-        assertThat(traceOf("ben/f").getFirst().seq()).isGreaterThan(inherited).isLessThan(snapshot("ann"));
+        assertThat(traceOf(to).getFirst().seq()).isGreaterThan(outdated).isLessThan(inherited);
     }
 
     /** No export waits for such a reply, so it could arrive after another rank has moved the realm. */
