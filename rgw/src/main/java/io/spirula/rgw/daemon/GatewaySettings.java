@@ -136,7 +136,7 @@ public record GatewaySettings(
     /** Returns the number of reactors. Each has its own budgets, so by default it needs a share of the heap. */
     static int reactors(Config config, int processors, long heapBytes) {
         int given = config.count(RGW_REACTORS);
-        return given > 0 ? given : Math.clamp(Math.round((double) heapBytes / HEAP_PER_REACTOR), 1, processors);
+        return given > 0 ? given : Math.clamp(heapBytes / HEAP_PER_REACTOR, 1, processors);
     }
 
     private static long maxPutBytes(Config config) {

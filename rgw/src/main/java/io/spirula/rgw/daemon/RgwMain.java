@@ -144,9 +144,9 @@ public final class RgwMain {
         return reactors.getLast();
     }
 
-    private boolean needsReactor() {
+    private int wantedReactors() {
         Runtime jvm = Runtime.getRuntime();
-        return reactors.size() < GatewaySettings.reactors(config, jvm.availableProcessors(), jvm.maxMemory());
+        return GatewaySettings.reactors(config, jvm.availableProcessors(), jvm.maxMemory());
     }
 
     private void serveDirectory(Path directory, List<FrontendEndpoint> endpoints, User.@Nullable AccessKey given)
@@ -154,7 +154,7 @@ public final class RgwMain {
         NettyReactor main = newReactor();
         try (FileStore store = FileStore.open(directory, main, true)) {
             List<GatewayReactor> all = new ArrayList<>(List.of(new GatewayReactor(main, store)));
-            while (needsReactor()) {
+            while (all.size() < wantedReactors()) {
                 NettyReactor reactor = newReactor();
                 all.add(new GatewayReactor(reactor, store.on(reactor)));
             }
@@ -178,9 +178,10 @@ public final class RgwMain {
                 if (all.isEmpty()) {
                     OptionSupportCheck.atStart(EntityType.CLIENT, config.centralValues());
                 }
-                RadosStore store = await(RadosStore.open(clients.getLast(), environment, storeSettings(), buffers));
+                RadosStoreSettings settings = storeSettings().withReactors(wantedReactors());
+                RadosStore store = await(RadosStore.open(clients.getLast(), environment, settings, buffers));
                 all.add(new GatewayReactor(reactor, store));
-            } while (needsReactor());
+            } while (all.size() < wantedReactors());
             boolean isCentral = config.centralValues().containsKey(RGW_FRONTENDS.name());
             serve(all, clients.getFirst(), isCentral ? endpoints() : local, given);
         } finally {

@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +62,9 @@ public final class GatewayStorageLayer {
 
     private static final int MAX_GLOBAL = 1000;
 
+    /** The size of the cache of users, buckets and settings, for all reactors together. */
+    private static final long CACHE_BYTES = 32 << 20;
+
     /**
      * The memory budget for upload buffers is the heap size divided by this number. Downloads, and writes in flight to
      * the store, need as much memory again.
@@ -85,12 +87,12 @@ public final class GatewayStorageLayer {
     private volatile BiConsumer<Bucket, StoreException> storeErrors = (bucket, error) -> {};
     private final Optional<BacktraceStore> backtraces;
     private final QuotaEnforcer quotas;
-    private final RowUpdateQueues queues = new RowUpdateQueues();
+    private final RowUpdateQueues queues;
     private final ActiveDownloads downloads;
     private final UsageLog usageLog;
     private final AccessDeniedLog denials;
     private final Map<String, String> global;
-    private volatile long heapBytes;
+    private volatile int reactors;
 
     /** The instance on the gateway's main reactor, which may be this one. */
     private final GatewayStorageLayer main;
@@ -110,11 +112,12 @@ public final class GatewayStorageLayer {
         this.store = store;
         this.main = main == null ? this : main;
         this.toMain = toMain;
-        this.heapBytes = main == null ? Runtime.getRuntime().maxMemory() : main.heapBytes;
+        this.queues = main == null ? new RowUpdateQueues() : main.queues.through(toMain);
+        this.reactors = main == null ? 1 : main.reactors;
         this.data = new ObjectDataContext(
                 store,
                 StorageClassPlacement.of(global),
-                new StreamMemoryBudget(heapBytes / HEAP_PER_UPLOADS),
+                new StreamMemoryBudget(heapBytes() / HEAP_PER_UPLOADS),
                 WorkerPool.NONE,
                 main == null ? new BackgroundTasks(clock) : main.background());
         this.clock = clock;
@@ -165,20 +168,20 @@ public final class GatewayStorageLayer {
     /**
      * Lowers this instance's share of the heap, because the gateway has several reactors. Must precede all requests.
      */
-    public void shareHeap(int reactors) {
-        heapBytes = Runtime.getRuntime().maxMemory() / reactors;
-        StreamMemoryBudget memory = new StreamMemoryBudget(heapBytes / HEAP_PER_UPLOADS);
+    public void shareHeap(int count) {
+        reactors = count;
+        StreamMemoryBudget memory = new StreamMemoryBudget(heapBytes() / HEAP_PER_UPLOADS);
         data = new ObjectDataContext(store, data.placement(), memory, data.workers(), data.background());
     }
 
     /** Returns the bytes of the heap from which this reactor's budgets and caches are derived. */
     public long heapBytes() {
-        return heapBytes;
+        return Runtime.getRuntime().maxMemory() / reactors;
     }
 
     /**
      * Returns the instance for a further reactor of this gateway. The two share what must be exact in one gateway: the
-     * usage that quotas count, the open downloads, {@linkplain #serialized serialized work} and the logs of failures.
+     * usage that quotas count, the open downloads, the {@link #queues} and the logs of failures.
      *
      * @param driver a driver for the same store on that reactor
      * @param link the link from that reactor to this one
@@ -190,7 +193,7 @@ public final class GatewayStorageLayer {
 
     /** Turns on the cache of users, buckets and settings. Short-lived tools leave it off. */
     public void enableCache() {
-        root.enableCache();
+        root.enableCache(CACHE_BYTES / reactors);
     }
 
     /** Computes the MD5 of large uploads on these workers from now on, instead of on the reactor. */
@@ -433,13 +436,8 @@ public final class GatewayStorageLayer {
         return names.unique();
     }
 
-    /**
-     * Runs work after all earlier work of this gateway with the same kind and key, on whichever reactor that runs.
-     *
-     * @param kind the kind of work, such as writing log objects
-     */
-    public <T> CompletableFuture<T> serialized(String kind, Bytes key, Supplier<CompletableFuture<T>> work) {
-        return toMain.call(
-                () -> main.queues.ofTable(kind).add(key, () -> toMain.reversed().call(work)));
+    /** Returns the queues that serialize one kind of work in this gateway, such as writing log objects. */
+    public RowUpdateQueues queues(String kind) {
+        return queues.ofTable(kind);
     }
 }

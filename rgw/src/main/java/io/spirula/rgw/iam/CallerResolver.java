@@ -22,9 +22,19 @@ import org.jspecify.annotations.Nullable;
 public final class CallerResolver {
     private final GatewayStorageLayer gateway;
     private final SessionTokens sessions;
-    private final PolicyCache cache = new PolicyCache();
+    private final PolicyCache cache;
 
     public CallerResolver(GatewayStorageLayer gateway) {
+        this(gateway, new PolicyCache());
+    }
+
+    /** Returns the resolver for a further reactor of this gateway, with the same cache of policies. */
+    public CallerResolver onReactor(GatewayStorageLayer layer) {
+        return new CallerResolver(layer, cache);
+    }
+
+    private CallerResolver(GatewayStorageLayer gateway, PolicyCache cache) {
+        this.cache = cache;
         this.gateway = gateway;
         this.sessions = new SessionTokens(gateway);
     }

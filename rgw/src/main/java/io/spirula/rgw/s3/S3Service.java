@@ -78,7 +78,7 @@ public final class S3Service {
     private final Reactor reactor;
     private final Authenticator authenticator;
     private final RequestTargetParser targetParser;
-    private final Authorizer access = new Authorizer();
+    private final Authorizer access;
     private final CallerResolver callers;
     private final Routes routes;
     private final AdminApi admin;
@@ -125,7 +125,10 @@ public final class S3Service {
         this(gateway, reactor, authenticator, targetParser, options, cpuNanos, null);
     }
 
-    /** @param main the handler on the main reactor, whose rate limits and counters this one shares; null for itself */
+    /**
+     * @param main the handler on the main reactor, whose rate limits, counters and policies this one shares; null for
+     *     itself
+     */
     private S3Service(
             GatewayStorageLayer gateway,
             Reactor reactor,
@@ -145,8 +148,12 @@ public final class S3Service {
         this.requestIds = new SplittableRandom(HexFormat.fromHexDigitsToLong(gateway.uniqueName(), 0, 16));
         this.authenticator = authenticator;
         this.targetParser = targetParser;
-        this.callers = new CallerResolver(gateway);
-        this.log = new AccessLog(new LogObjectWriter(gateway, access));
+        this.access = main == null ? new Authorizer() : main.access;
+        this.callers = main == null ? new CallerResolver(gateway) : main.callers.onReactor(gateway);
+        this.log = new AccessLog(
+                main == null
+                        ? new LogObjectWriter(gateway, access)
+                        : main.log.objects().onReactor(gateway));
         this.counters = main == null ? new RequestCounters(gateway::backgroundFailures) : main.counters;
     }
 

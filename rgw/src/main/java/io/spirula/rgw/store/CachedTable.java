@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * cached, so the creation of a cell needs no invalidation.
  */
 public final class CachedTable implements Table {
-    private static final long MAX_BYTES = 32 << 20;
     /**
      * The time to live of a cached value. It bounds staleness if a commit took effect after it had reported a failure.
      */
@@ -42,6 +41,7 @@ public final class CachedTable implements Table {
     /** The cached cells, least recently used first. */
     private final LinkedHashMap<CacheKey, CachedValue> cache = new LinkedHashMap<>(16, 0.75f, true);
 
+    private volatile long maxBytes;
     private long bytes;
     /** Counts invalidations. A read that overlaps one may return the old value, and must not be cached. */
     private long changes;
@@ -62,8 +62,9 @@ public final class CachedTable implements Table {
         this.clock = clock;
     }
 
-    /** Turns the cache on. */
-    public void enableCache() {
+    /** Turns the cache on, with a size in bytes. */
+    public void enableCache(long size) {
+        maxBytes = size;
         subscription = notices.subscribe(this::invalidate);
     }
 
@@ -110,7 +111,7 @@ public final class CachedTable implements Table {
             cache.put(cacheKey, new CachedValue(value.compact(), clock.nanoTime()));
             bytes += cacheKey.size() + value.size();
         });
-        while (bytes > MAX_BYTES) {
+        while (bytes > maxBytes) {
             evict(cache.firstEntry().getKey());
         }
     }

@@ -3,11 +3,12 @@ package io.spirula.rgw.store;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.stream.ReactorLink;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,25 +43,32 @@ public final class RowUpdateQueues {
 
     private final String table;
 
+    /** The link to the reactor that works through the queues. */
+    private final ReactorLink owner;
+
     public RowUpdateQueues() {
-        this(new HashMap<>(), "");
+        this(new ConcurrentHashMap<>(), "", ReactorLink.NONE);
     }
 
-    private RowUpdateQueues(Map<RowKey, Queue<QueuedUpdate<?>>> queues, String table) {
+    private RowUpdateQueues(Map<RowKey, Queue<QueuedUpdate<?>>> queues, String table, ReactorLink owner) {
+        this.owner = owner;
         this.queues = queues;
         this.table = table;
     }
 
     /** Returns the queues of one table's rows. */
     public RowUpdateQueues ofTable(String name) {
-        return new RowUpdateQueues(queues, name);
+        return new RowUpdateQueues(queues, name, owner);
+    }
+
+    /** Returns the same queues for another reactor of the gateway. Each update still runs on its caller's reactor. */
+    public RowUpdateQueues through(ReactorLink link) {
+        return new RowUpdateQueues(queues, table, link);
     }
 
     /** Returns whether updates of a row are currently being serialized through a queue. */
     public boolean hasQueue(Bytes row) {
-        synchronized (queues) {
-            return !queues.isEmpty() && queues.containsKey(new RowKey(table, row));
-        }
+        return !queues.isEmpty() && queues.containsKey(new RowKey(table, row));
     }
 
     /**
@@ -68,6 +76,10 @@ public final class RowUpdateQueues {
      * {@link StoreException}, the queued ones fail too, instead of each waiting for its own timeout.
      */
     public <T> CompletableFuture<T> add(Bytes row, Supplier<CompletableFuture<T>> change) {
+        return owner.call(() -> enqueue(row, () -> owner.reversed().call(change)));
+    }
+
+    private <T> CompletableFuture<T> enqueue(Bytes row, Supplier<CompletableFuture<T>> change) {
         RowKey rowKey = new RowKey(table, row);
         QueuedUpdate<T> update = new QueuedUpdate<>(change, new CompletableFuture<>());
         Queue<QueuedUpdate<?>> fresh = new ArrayDeque<>();

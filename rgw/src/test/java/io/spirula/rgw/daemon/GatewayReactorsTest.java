@@ -169,6 +169,12 @@ class GatewayReactorsTest {
     }
 
     @Test
+    void allWritersOfOneKeySucceed() {
+        assertThat(succeeding(200, i -> send(i, "PUT", "/bucket/key", new byte[i])))
+                .isEqualTo(200);
+    }
+
+    @Test
     void aQuotaIsExact() {
         changeUser(user -> user.withSetting(Quota.OF_USER, new Quota(true, -1, 7).text()));
         assertThat(IntStream.range(0, 30).filter(i -> status(i, "PUT", "/bucket/" + i) == 200))
@@ -232,7 +238,7 @@ class GatewayReactorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 2, 2048, 2", "0, 64, 2048, 8", "0, 64, 250, 1", "0, 64, 64, 1", "5, 2, 64, 5"})
+    @CsvSource({"0, 2, 2048, 2", "0, 64, 2048, 8", "0, 64, 384, 1", "0, 64, 64, 1", "5, 2, 64, 5"})
     void theNumberOfReactorsFollowsTheProcessorsAndTheHeap(int option, int processors, long heapMib, int reactors) {
         assertThat(GatewaySettings.reactors(config("rgw_reactors = " + option), processors, heapMib << 20))
                 .isEqualTo(reactors);

@@ -33,8 +33,8 @@ class CachedTableTest {
     @BeforeEach
     void prepare() {
         store.createTable("root").join();
-        table.enableCache();
-        ofOtherGateway.enableCache();
+        table.enableCache(32 << 20);
+        ofOtherGateway.enableCache(32 << 20);
         table.commit(new RowCompareAndSet(ROW).expect(PHOTOS, null).put(PHOTOS, OLD))
                 .join();
     }

@@ -108,10 +108,8 @@ public final class CreateBucket implements S3Operation {
         }
         // Serialized per owner, so that concurrent requests cannot exceed the bucket limit.
         return call.gateway()
-                .serialized(
-                        "new buckets",
-                        Bytes.of(user.id()),
-                        () -> checkLimit(call, user).thenCompose(x -> create(call.gateway(), draft)));
+                .queues("new buckets")
+                .add(Bytes.of(user.id()), () -> checkLimit(call, user).thenCompose(x -> create(call.gateway(), draft)));
     }
 
     private static CompletableFuture<Response> create(GatewayStorageLayer gateway, Bucket draft) {

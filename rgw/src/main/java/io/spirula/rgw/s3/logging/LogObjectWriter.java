@@ -27,6 +27,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -70,13 +71,23 @@ public final class LogObjectWriter {
      * The time at which this gateway last checked whether a bucket's pending log records are older than the roll time,
      * by bucket ID.
      */
-    private final Map<String, Instant> compared = new LruMap<>(MAX_COMPARED);
+    private final Map<String, Instant> compared;
 
     private int unawaited;
 
     public LogObjectWriter(GatewayStorageLayer gateway, Authorizer access) {
+        this(gateway, access, Collections.synchronizedMap(new LruMap<>(MAX_COMPARED)));
+    }
+
+    private LogObjectWriter(GatewayStorageLayer gateway, Authorizer access, Map<String, Instant> compared) {
         this.gateway = gateway;
         this.access = access;
+        this.compared = compared;
+    }
+
+    /** Returns the writer for a further reactor of this gateway. */
+    public LogObjectWriter onReactor(GatewayStorageLayer layer) {
+        return new LogObjectWriter(layer, access, compared);
     }
 
     /**
@@ -201,7 +212,7 @@ public final class LogObjectWriter {
      * no request's budget covers.
      */
     private <T> CompletableFuture<T> serializedPerOwner(Bucket source, Supplier<CompletableFuture<T>> work) {
-        return gateway.serialized("logs", Bytes.of(source.owner()), work);
+        return gateway.queues("logs").add(Bytes.of(source.owner()), work);
     }
 
     private CompletableFuture<String> flush(

@@ -1,14 +1,13 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that an index shard is overloaded with writes, and finds the row at which a split would halve the load.
  *
- * <p>The load is this gateway's average number of row writes in flight during a measuring period. It grows with both
+ * <p>The load is this reactor's average number of row writes in flight during a measuring period. It grows with both
  * the write rate and the latency. So it also reflects the writes of other gateways, and needs no knowledge of the
  * disks.
  *
@@ -18,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class ShardLoadTracker {
     /** The average number of row writes in flight at which a shard counts as overloaded: a quarter of a full batch. */
     private static final int BUSY_ROWS = 32;
+
+    /** The least share of {@link #BUSY_ROWS} for one of a gateway's reactors. */
+    private static final int MIN_BUSY_ROWS = 4;
     /**
      * The minimum number of writes in a measuring period. Fewer writes indicate a stalled cluster, which a split would
      * not help.
@@ -25,6 +27,7 @@ final class ShardLoadTracker {
     private static final int MIN_WRITES = 8;
 
     private final long periodNanos;
+    private final int busyRows;
     private long beganNanos;
     /** The total latency of all row writes in this measuring period. */
     private long rowNanos;
@@ -36,8 +39,9 @@ final class ShardLoadTracker {
     /** The rows of the largest batch in this measuring period, from which a split point is proposed. */
     private List<Bytes> sample = List.of();
 
-    ShardLoadTracker(Duration period) {
-        periodNanos = period.toNanos();
+    ShardLoadTracker(RadosStoreSettings settings) {
+        periodNanos = settings.loadPeriod().toNanos();
+        busyRows = Math.max(MIN_BUSY_ROWS, BUSY_ROWS / settings.reactors());
     }
 
     /**
@@ -49,7 +53,7 @@ final class ShardLoadTracker {
             beganNanos = startNanos;
         }
         rowNanos += batch.size() * (endNanos - startNanos);
-        if (batch.size() >= Math.max(BUSY_ROWS, sample.size())) {
+        if (batch.size() >= Math.max(busyRows, sample.size())) {
             sample = batch.stream().map(commit -> commit.row).toList();
         }
         Bytes row = proposed;
@@ -63,7 +67,7 @@ final class ShardLoadTracker {
         if (endNanos - beganNanos < periodNanos) {
             return null;
         }
-        boolean busy = writes >= MIN_WRITES && rowNanos >= BUSY_ROWS * (endNanos - beganNanos);
+        boolean busy = writes >= MIN_WRITES && rowNanos >= busyRows * (endNanos - beganNanos);
         boolean shares = row != null && 4 * Math.min(below, above) >= below + above;
         proposed = busy && !shares
                 ? sample.stream().sorted().skip(sample.size() / 2).findFirst().orElse(null)

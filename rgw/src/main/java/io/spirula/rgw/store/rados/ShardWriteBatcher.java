@@ -49,7 +49,7 @@ final class ShardWriteBatcher {
         this.context = context;
         this.shards = shards;
         this.shard = shard;
-        load = new ShardLoadTracker(context.settings().loadPeriod());
+        load = new ShardLoadTracker(context.settings());
         tallyKey = ShardCounters.newKey(context.random());
     }
 
