@@ -251,7 +251,7 @@ record BitRotFault(CorruptionKind damage) implements Nemesis.FaultInjector {
                         .anyMatch(clone -> osd.isDamaged(collection, clone));
     }
 
-    private static List<ObjectLocation> places(SimOsd osd) {
+    static List<ObjectLocation> places(SimOsd osd) {
         List<ObjectLocation> places = new ArrayList<>();
         for (CollectionId collection : osd.store().collections()) {
             if (collection.pg() != null) {

@@ -1,25 +1,35 @@
 package io.spirula.simulator.nemesis;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
+import io.spirula.simulator.SimNetwork;
 import io.spirula.simulator.SimOsd;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The fault that makes an OSD lose the latest writes to some replicas or shards, although its PG log has these writes.
  * A stale copy is an earlier version as a whole, or absent if it is new. A torn shard has the onode of one version and
- * the data of another.
+ * the data of another. The lost change may also be the one that undid a divergent write.
  */
 record StaleShardFault(boolean tears) implements Nemesis.FaultInjector {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final int MAX_POLLS = 400;
+
     @Override
     public void inject(FaultContext context, RandomGenerator random) {
         SimOsd osd = context.anyOsd(random);
+        if (random.nextInt(4) == 0 && context.allowsOutages()) {
+            diverge(context, osd, random);
+            return;
+        }
         MemoryStore.DiskImage earlier = osd.contents().image();
         Duration age = Duration.ofMillis(random.nextInt(200, 4000));
         context.startBursts();
@@ -29,6 +39,52 @@ record StaleShardFault(boolean tears) implements Nemesis.FaultInjector {
         if (random.nextInt(3) == 0) {
             BitRotFault.moveData(context, random);
         }
+    }
+
+    /** Leaves writes on one OSD alone. It then crashes together with the clients, so that nobody repeats them. */
+    private void diverge(FaultContext context, SimOsd osd, RandomGenerator random) {
+        SimNetwork network = context.cluster().network();
+        context.note("osd." + osd.id() + " reaches no other OSD");
+        context.osds().stream().filter(other -> other != osd).forEach(other -> network.cut(osd.host(), other.host()));
+        context.startBursts();
+        Duration cut = Duration.ofMillis(random.nextInt(100, 1000));
+        Duration away = FaultContext.randomDuration(random, 30);
+        context.postponeHealing(cut.plus(away).plusSeconds(10));
+        context.later(cut, () -> context.osds().forEach(other -> network.restore(osd.host(), other.host())));
+        context.damageObjects(cut.minusMillis(1), () -> {
+            if (!context.timeUntilHealing().isZero() && osd.isUp()) {
+                context.note("osd." + osd.id() + " and all clients crash");
+                MemoryStore.DiskImage divergent = osd.contents().image();
+                context.crashFor(osd, away);
+                context.clients().forEach(FaultContext.CrashableClient::crash);
+                context.damageObjects(away, () -> {
+                    context.clients().forEach(FaultContext.CrashableClient::restart);
+                    whenUndone(context, osd, divergent, MAX_POLLS, random);
+                });
+            }
+        });
+    }
+
+    private void whenUndone(
+            FaultContext context, SimOsd osd, MemoryStore.DiskImage divergent, int polls, RandomGenerator random) {
+        Predicate<BitRotFault.ObjectLocation> isUndone = place -> isUndone(osd, place, divergent);
+        if (BitRotFault.places(osd).stream().anyMatch(isUndone)) {
+            new BitRotFault((same, victim, place, choices) -> goBack(victim, place, divergent, choices))
+                    .inject(context, osd, isUndone, random);
+        } else if (polls > 0) {
+            context.damageObjects(POLL_INTERVAL, () -> whenUndone(context, osd, divergent, polls - 1, random));
+        }
+    }
+
+    private boolean isUndone(SimOsd osd, BitRotFault.ObjectLocation place, MemoryStore.DiskImage earlier) {
+        var then =
+                ObjectInfo.VersionAndSize.read(earlier.attribute(place.collection(), place.object(), BitRotFault.INFO));
+        var now = ObjectInfo.VersionAndSize.read(
+                osd.contents().attribute(place.collection(), place.object(), BitRotFault.INFO));
+        return then != null
+                && now != null
+                && then.version().compareTo(now.version()) > 0
+                && hasChanged(osd, place, earlier);
     }
 
     /** Returns whether a copy was written since the image was made. Only shards can be torn. */
