@@ -67,6 +67,7 @@ public final class FaultContext {
     private boolean damaged;
     private boolean diskDamaged;
     private boolean outagesForbidden;
+    private boolean isBeyondModel;
     private long undisturbedUntil;
 
     /**
@@ -200,6 +201,16 @@ public final class FaultContext {
     /** Returns whether it is fair to damage objects now, whatever other faults are active. */
     public boolean allowsObjectDamage() {
         return hasSpareCopy && !diskDamaged;
+    }
+
+    /** Records that faults, each of which was fair, have together exceeded what the pool can survive. */
+    void leaveFaultModel(String why) {
+        note("beyond the fault model: " + why);
+        isBeyondModel = true;
+    }
+
+    public boolean isBeyondModel() {
+        return isBeyondModel;
     }
 
     public boolean hasActiveFaults() {

@@ -1,8 +1,13 @@
 package io.spirula.simulator.nemesis;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.pg.ObjectInfo;
+import io.spirula.common.types.ObjectId;
+import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.pg.PlacementGroup;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
@@ -34,7 +39,8 @@ record StaleShardFault(boolean tears) implements Nemesis.FaultInjector {
         Duration age = Duration.ofMillis(random.nextInt(200, 4000));
         context.startBursts();
         context.postponeHealing(age);
-        BitRotFault rot = new BitRotFault((same, victim, place, choices) -> goBack(victim, place, earlier, choices));
+        BitRotFault rot =
+                new BitRotFault((same, victim, place, choices) -> goBack(context, victim, place, earlier, choices));
         context.damageObjects(age, () -> rot.inject(context, osd, place -> hasChanged(osd, place, earlier), random));
         if (random.nextInt(3) == 0) {
             BitRotFault.moveData(context, random);
@@ -69,7 +75,7 @@ record StaleShardFault(boolean tears) implements Nemesis.FaultInjector {
             FaultContext context, SimOsd osd, MemoryStore.DiskImage divergent, int polls, RandomGenerator random) {
         Predicate<BitRotFault.ObjectLocation> isUndone = place -> isUndone(osd, place, divergent);
         if (BitRotFault.places(osd).stream().anyMatch(isUndone)) {
-            new BitRotFault((same, victim, place, choices) -> goBack(victim, place, divergent, choices))
+            new BitRotFault((same, victim, place, choices) -> goBack(context, victim, place, divergent, choices))
                     .inject(context, osd, isUndone, random);
         } else if (polls > 0) {
             context.damageObjects(POLL_INTERVAL, () -> whenUndone(context, osd, divergent, polls - 1, random));
@@ -96,6 +102,43 @@ record StaleShardFault(boolean tears) implements Nemesis.FaultInjector {
     }
 
     private @Nullable String goBack(
+            FaultContext context,
+            SimOsd osd,
+            BitRotFault.ObjectLocation place,
+            MemoryStore.DiskImage earlier,
+            RandomGenerator random) {
+        String what = loseWrites(osd, place, earlier, random);
+        if (what != null) {
+            watchBackfills(context, osd, place);
+        }
+        return what;
+    }
+
+    /** Notes when a stale replica becomes the source of a backfill, and no other complete replica could expose it. */
+    private static void watchBackfills(FaultContext context, SimOsd osd, BitRotFault.ObjectLocation place) {
+        ObjectId object = place.object();
+        Bytes stale = osd.contents().attribute(place.collection(), object, BitRotFault.INFO);
+        context.cluster().network().observe((from, message) -> {
+            if (from == osd.host() && message instanceof OsdPgScan scan && scan.op() == OsdPgScan.GET_DIGEST) {
+                PlacementGroup pg = osd.daemon().pgs().byId().get(scan.pg());
+                PgPool pool = osd.daemon().map().pool(object.pool());
+                if (pg != null
+                        && pool != null
+                        && pool.isReplicated()
+                        && pg.id().pg().equals(new PgId(object.pool(), pool.pgOf(object.hash())))
+                        && pg.members()
+                                .backfillTargets()
+                                .containsAll(pg.members().others())
+                        && context.damagedHeads.contains(object.withSnap(ObjectId.HEAD))
+                        && Objects.equals(stale, osd.store().attribute(pg.collection(), object, BitRotFault.INFO))) {
+                    context.leaveFaultModel("osd." + osd.id() + " backfills alone without the writes to " + object);
+                }
+            }
+            return true;
+        });
+    }
+
+    private @Nullable String loseWrites(
             SimOsd osd, BitRotFault.ObjectLocation place, MemoryStore.DiskImage earlier, RandomGenerator random) {
         if (!tears && earlier.attribute(place.collection(), place.object(), BitRotFault.INFO) == null) {
             return osd.changeOffline(disk -> remove(disk, place)) ? "loses the write that created it" : null;

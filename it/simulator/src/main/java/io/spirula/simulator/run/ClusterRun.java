@@ -48,6 +48,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     /** The key under which the run's fault counts record how often {@code mark_unfound_lost} was run. */
     private static final String GIVEN_UP = "given-up";
 
+    /** The key that marks a run whose checks have failed after it had left the fault model. */
+    private static final String BEYOND_MODEL = "beyond-the-model";
+
     private static final Duration BOOT = Duration.ofMinutes(2);
     /**
      * The time within which a cluster without faults must become clean. It allows for the longer heartbeat grace of
@@ -159,7 +162,10 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         try {
             run.run();
         } catch (SimulationFailure e) {
-            throw new SimulationFailure(e.getMessage() + "\n" + run.story(), e);
+            if (!run.context.isBeyondModel() || e.getCause() != null) { // No fault excuses an exception in a daemon.
+                throw new SimulationFailure(e.getMessage() + "\n" + run.story(), e);
+            }
+            run.faults.put(BEYOND_MODEL, 1);
         } catch (RuntimeException e) {
             throw new SimulationFailure("a task threw " + e + "\n" + run.story(), e);
         }
