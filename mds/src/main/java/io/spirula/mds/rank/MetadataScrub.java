@@ -110,7 +110,8 @@ final class MetadataScrub {
     String progress() {
         String repair = "; repair round " + rounds + ": " + salvage.listedObjects() + " data objects listed, "
                 + salvage.restored + " inodes restored";
-        return checked + " inodes checked" + (rounds == 0 ? "" : repair);
+        String names = unnamed.examined == 0 ? "" : "; " + unnamed.examined + " names of stored inodes looked up";
+        return checked + " inodes checked" + (rounds == 0 ? "" : repair) + names;
     }
 
     /** Scrubs the directory at a path. {@code then} gets a summary, or null if there is no such directory. */

@@ -25,6 +25,9 @@ final class UnnamedInodeScan {
     private final MetadataScrub scrub;
     private final LostInodeRecovery salvage;
 
+    /** The number of names that have been looked up in their directories. */
+    long examined;
+
     /** The number of names that were dropped or replaced. */
     long relinked;
 
@@ -50,6 +53,7 @@ final class UnnamedInodeScan {
 
     /** Checks a name in a stored record. The record may be out of date, so the cached inode decides. */
     private void check(long ino, Inode.ParentDentry link, Runnable done) {
+        examined++;
         scrub.withDirectory(link.directory(), (directory, retry) -> {
             if (hasEntry(directory, link, ino, retry)) {
                 done.run();
