@@ -28,7 +28,7 @@ public interface RunningChecksum {
 
     private static <S> RunningChecksum of(S state, UpdateFunction<S> input, Function<S, Bytes> result) {
         return new RunningChecksum() {
-            /** The part of a piece outside the heap that is being added. It stays in the processor's cache. */
+            // The part of a piece outside the heap that is being added. It stays in the processor's cache.
             private byte[] part = {};
 
             @Override
@@ -39,12 +39,15 @@ public interface RunningChecksum {
                     return;
                 }
                 part = part.length > 0 ? part : new byte[8 << 10];
-                while (view.hasRemaining()) {
-                    int length = Math.min(part.length, view.remaining());
-                    view.get(part, 0, length);
-                    input.update(state, part, 0, length);
+                try {
+                    while (view.hasRemaining()) {
+                        int length = Math.min(part.length, view.remaining());
+                        view.get(part, 0, length);
+                        input.update(state, part, 0, length);
+                    }
+                } finally {
+                    Reference.reachabilityFence(piece); // Otherwise the buffer could return to its pool early.
                 }
-                Reference.reachabilityFence(piece); // Otherwise the buffer could return to its pool meanwhile.
             }
 
             @Override

@@ -5,7 +5,6 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.CellAddress;
-import io.spirula.rgw.store.DecodedValues;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
@@ -32,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BucketRegistry {
     private static final Bytes ROW = Bytes.of("buckets");
-    private static final DecodedValues<Bucket> DECODED = new DecodedValues<>(Bucket.CODEC);
     private static final String ORPHAN = "orphan/";
     private static final String DROPPED = "dropped/";
     private static final String NEW = "new/";
@@ -65,7 +63,7 @@ public final class BucketRegistry {
 
     /** Returns a bucket, or null if there is none. */
     public CompletableFuture<@Nullable Bucket> find(String tenant, String name) {
-        return table.find(ROW, cell(tenant, name), DECODED);
+        return table.find(ROW, cell(tenant, name), value -> Bucket.CODEC.fromBytes(value));
     }
 
     /**

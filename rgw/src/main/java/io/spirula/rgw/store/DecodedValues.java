@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 
 /**
- * Decodes values, and remembers some recent results, because each request decodes its user and its bucket. The decoded
- * type must be immutable. Thread-safe.
+ * Decodes values, and remembers some recent results, because each request decodes its user twice. The decoded type must
+ * be immutable. Thread-safe.
  */
 public final class DecodedValues<T> implements Function<Bytes, T> {
     private static final int SLOTS = 256;

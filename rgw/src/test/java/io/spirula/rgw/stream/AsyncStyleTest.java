@@ -100,6 +100,7 @@ class AsyncStyleTest {
                         // These complete a future that a caller waits for.
                         "ResponseKeepAlive",
                         "AsyncLoop",
+                        "ReactorLink",
                         "RowUpdateQueues",
                         "ShardWriteBatcher",
                         "FairScheduler",

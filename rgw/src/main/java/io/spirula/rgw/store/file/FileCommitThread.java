@@ -4,7 +4,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.FutureFailures;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -100,7 +100,7 @@ final class FileCommitThread {
             failure = DiskIoThreadPool.failure(e);
         }
         StoreException why = failure;
-        Map<Reactor, List<QueuedCommit<?>>> done = new IdentityHashMap<>(2);
+        Map<Reactor, List<QueuedCommit<?>>> done = new LinkedHashMap<>();
         for (QueuedCommit<?> one : group.subList(from, to)) {
             done.computeIfAbsent(one.reactor, _ -> new ArrayList<>()).add(one);
         }

@@ -69,7 +69,15 @@ public final class NettyReactor implements Reactor, AutoCloseable {
      * a daemon ends its process.
      */
     public static NettyReactor start(String name, Consumer<Throwable> onFailure) {
-        return new NettyReactor(name, mayLoadNativeCode() && Epoll.isAvailable(), onFailure);
+        return new NettyReactor(name, Transport.IS_EPOLL, onFailure);
+    }
+
+    /**
+     * The choice for all reactors of the process, because one may pass a socket to another. Native access can become
+     * enabled later, when another library has used it.
+     */
+    private static final class Transport {
+        static final boolean IS_EPOLL = mayLoadNativeCode() && Epoll.isAvailable();
     }
 
     /**
