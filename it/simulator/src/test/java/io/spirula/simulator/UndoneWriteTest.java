@@ -1,5 +1,6 @@
 package io.spirula.simulator;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
@@ -102,7 +103,9 @@ class UndoneWriteTest extends ErasureScenario {
         awaitClean();
         for (int pgs : new int[] {8, 1}) {
             command("{\"prefix\":\"osd pool set\",\"pool\":\"e\",\"var\":\"pg_num\",\"val\":\"" + pgs + "\"}");
-            await("pg_num is reached", () -> cluster.osdMap().pool(pg.pool()).pgNum() == pgs);
+            await(
+                    "pg_num is reached",
+                    () -> requireNonNull(cluster.osdMap().pool(pg.pool())).pgNum() == pgs);
             awaitClean();
         }
         assertIsRepaired(osd, collection, object, divergent);
