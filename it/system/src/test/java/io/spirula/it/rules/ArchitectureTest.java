@@ -131,7 +131,10 @@ class ArchitectureTest {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.spirula.common.admin.http..", "io.spirula.common.msgr.netty..", "io.spirula.rgw.http..")
+                        "io.spirula.common.admin.http..",
+                        "io.spirula.common.msgr.netty..",
+                        "io.spirula.rgw.http..",
+                        "io.spirula.it.bench..") // A benchmark runs its HTTP clients on the gateway's reactors.
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty.."));
