@@ -252,11 +252,13 @@ public final class CephxClientAuthenticator implements AuthClient {
     private final class MonLogin implements ClientAuthHandshake {
         private final List<AuthMethod> usable = usableMethods();
         private AuthMethod trying = usable.get(0);
+        private long claimedId;
         private long challenge;
         private @Nullable CryptoKey offered;
 
         @Override
         public Request request() {
+            claimedId = globalId;
             Bytes payload = new Encoder()
                     .u8(Cephx.MODE_MON)
                     .put(EntityName.CODEC, name)
@@ -270,6 +272,7 @@ public final class CephxClientAuthenticator implements AuthClient {
             if (trying != AuthMethod.CEPHX || challenge != 0) {
                 throw new AuthException(Errno.EACCES, "the monitor sent an unexpected AUTH_REPLY_MORE");
             }
+            requireNotOvertaken(claimedId); // A monitor refuses a ticket in a login that has asked for a new id.
             Decoder in = new Decoder(payload);
             in.u8();
             challenge = in.u64();
@@ -279,13 +282,17 @@ public final class CephxClientAuthenticator implements AuthClient {
 
         @Override
         public SessionSecrets done(long id, ConnectionMode mode, Bytes payload) {
-            if (globalId != 0 && id != globalId) {
-                throw new AuthException(Errno.EAGAIN, "another monitor has already accepted this client");
-            }
+            requireNotOvertaken(id);
             SessionSecrets outcome = trying == AuthMethod.CEPHX ? cephxDone(payload) : SessionSecrets.NOTHING;
             globalId = id;
             method = trying;
             return outcome;
+        }
+
+        private void requireNotOvertaken(long id) {
+            if (globalId != 0 && id != globalId) {
+                throw new AuthException(Errno.EAGAIN, "another monitor has already accepted this client");
+            }
         }
 
         private SessionSecrets cephxDone(Bytes payload) {

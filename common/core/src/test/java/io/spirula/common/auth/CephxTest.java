@@ -142,6 +142,21 @@ class CephxTest {
     }
 
     @Test
+    void aFirstLoginThatAnotherOneOvertakesEndsWithoutAFinalRefusal() {
+        CephxClientAuthenticator client = client(ADMIN);
+        AuthClient.ClientAuthHandshake slow = client.begin(EntityType.MON);
+        AuthClient.Request request = slow.request();
+        Reply.NeedsMoreData challenge = (Reply.NeedsMoreData)
+                mon.begin(EntityType.CLIENT).request(request.method(), ConnectionMode.SECURE, request.payload());
+
+        logIn(client);
+
+        assertThatThrownBy(() -> slow.replyMore(challenge.payload()))
+                .isInstanceOfSatisfying(
+                        AuthException.class, e -> assertThat(e.isFinal()).isFalse());
+    }
+
+    @Test
     void ticketsAreRenewedOverTheSession() {
         CephxClientAuthenticator client = client(ADMIN);
         var peer = ((Reply.Done) logIn(client)).peer();
