@@ -117,8 +117,19 @@ public final class CapIssuer {
         return List.copyOf(revoking);
     }
 
-    /** Returns a client's capability on an inode. Creates one without cap bits if the client has none. */
+    /**
+     * Returns a client's capability on an inode. Creates one without cap bits if the client has none. A write range
+     * that is left from an earlier capability of the client stays abandoned, so the file's size is still recovered.
+     */
     public Cap capOf(MdsSession session, Inode inode) {
+        if (session.capOn(inode.ino) == null) {
+            inode.disownRange(session.id);
+        }
+        return importCap(session, inode);
+    }
+
+    /** Returns a client's capability on an inode that comes from another rank, with the client's write range. */
+    public Cap importCap(MdsSession session, Inode inode) {
         Cap cap = session.capOn(inode.ino);
         return cap != null ? cap : add(session, inode, ++lastId, 0);
     }

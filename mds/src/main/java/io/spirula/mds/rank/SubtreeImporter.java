@@ -112,7 +112,7 @@ final class SubtreeImporter implements Runnable {
                 && session != null
                 && (inode.isDeleted() ? !session.account.isOverdrawn() : session.account.hasRoomForImport())
                 && fs.subtrees().isMoving(inode)) {
-            Cap cap = rank.coherence.caps().capOf(session, inode);
+            Cap cap = rank.coherence.caps().importCap(session, inode);
             cap.setWanted(claim.wanted());
             if (claim.writable()) {
                 cap.permitWrites();

@@ -49,11 +49,12 @@ final class CreateOps {
             file.setInline(new InlineData(1, Bytes.EMPTY));
         }
         Inode inode = add(request, target, file);
+        int offered = OpenOps.want(request, inode, args);
         if (args.writes()) {
             inode.setRanges(List.of(ClientWriteRanges.initial(request.session, file.layout())));
         }
         return created(target, inode)
-                .offering(OpenOps.want(request, inode, args))
+                .offering(offered)
                 .withExtra(new Encoder(8).u64(inode.ino).toBytes());
     }
 

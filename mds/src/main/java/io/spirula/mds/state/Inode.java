@@ -58,6 +58,9 @@ public final class Inode implements Journal.Journalable {
     /** The size up to which a client may have written without telling the server. Ceph: client_ranges. */
     public record ClientWriteRange(long client, long maxSize) {}
 
+    /** The owner of a disowned range. The monitors give this global id to nobody. */
+    private static final long NO_CLIENT = 0;
+
     /**
      * A restriction by which a waiting request keeps caps on an inode from being issued.
      *
@@ -255,6 +258,15 @@ public final class Inode implements Journal.Journalable {
      */
     public void removeRange(long client) {
         ranges = ranges.stream().filter(range -> range.client != client).toList();
+    }
+
+    /** Makes a client's max_size range, if it has one, a range of no client, which only a size recovery removes. */
+    public void disownRange(long client) {
+        if (maxSizeOf(client) != 0) {
+            ranges = ranges.stream()
+                    .map(range -> range.client == client ? new ClientWriteRange(NO_CLIENT, range.maxSize) : range)
+                    .toList();
+        }
     }
 
     /** Returns the file's size before a truncation whose data has not been removed yet, or 0 if none is pending. */

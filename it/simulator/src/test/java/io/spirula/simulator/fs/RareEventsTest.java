@@ -13,6 +13,7 @@ import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
@@ -23,6 +24,7 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
@@ -43,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Arranges orders of events, and misbehaviour of clients, that the random runs do not reach. */
 class RareEventsTest {
+    private static final RequestArgs READ = new RequestArgs.Open(RequestArgs.Open.READ_ONLY, 0, FileLayout.NONE, 0);
     private static final RequestArgs WRITE = new RequestArgs.Open(RequestArgs.Open.READ_WRITE, 0, FileLayout.NONE, 0);
 
     private final Simulation simulation = new Simulation(1);
@@ -381,6 +384,46 @@ class RareEventsTest {
         active().restart();
 
         assertThat(stat(new SimCephFsClient(cluster, 2), "f").size().bytes()).isEqualTo(8 << 20);
+    }
+
+    @Test
+    void theSizeIsRecoveredAlsoIfTheWriterThatHasLostItsCapabilityOpensTheFileAgain() {
+        FilePath file = writeElevenBytesAndLoseTheCapability();
+
+        target(call(client, MdsOp.OPEN, READ, file));
+
+        assertThat(stat(other, "f").size().bytes()).isEqualTo(11);
+    }
+
+    @Test
+    void aRecoveryOfTheSizeDoesNotUndoALaterTruncation() {
+        FilePath file = writeElevenBytesAndLoseTheCapability();
+        String object = FileLayout.objectName(file.ino(), 0);
+        CompletableFuture<Void> probed = new CompletableFuture<>();
+        cluster.network().observe((from, message) -> {
+            if (message instanceof OsdOp op && op.object().name().equals(Bytes.of(object)) && probed.complete(null)) {
+                cluster.osds().getFirst().host().stall(Duration.ofSeconds(2));
+            }
+            return true;
+        });
+        var size = call(other, MdsOp.GETATTR, new RequestArgs.Getattr(FILE_SHARED), file);
+        simulation.await(probed, SimFileSystem.TIMEOUT);
+
+        var opened = call(client, MdsOp.OPEN, READ, file);
+        target(call(client, MdsOp.SETATTR, FileWorkload.resizeTo(3), file));
+        List.of(size, opened).forEach(this::target);
+        pass(3);
+
+        assertThat(stat(other, "f").size().bytes()).isEqualTo(3);
+    }
+
+    private FilePath writeElevenBytesAndLoseTheCapability() {
+        ClientCache.CachedInode file = create(client, "f");
+        client.data.write(file.ino, file.layout, file.size, SnapContext.EMPTY, 10, 1, () -> {});
+        pass(1);
+        client.cache.nodes.remove(file.ino); // So the client does not report its capability to the next daemon.
+        active().restart();
+        return FilePath.of(file.ino);
     }
 
     @Test
