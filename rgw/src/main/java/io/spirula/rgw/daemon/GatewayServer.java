@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,8 +56,7 @@ public final class GatewayServer implements AutoCloseable {
     private final NettyReactor reactor;
     private final GatewayStorageLayer gateway;
     private final S3Service service;
-    private final List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
-    private final List<RequestRouter> routers = new ArrayList<>();
+    private final Map<NettyReactor, RequestRouter> routers = new LinkedHashMap<>();
     private final RequestTargetParser addressing;
     private final MultisiteAgent site;
     private final PeerZoneHttpClient otherZones;
@@ -132,14 +132,12 @@ public final class GatewayServer implements AutoCloseable {
         layer.enableCache();
         HealthEndpoint health = new HealthEndpoint(
                 layer.store(), addressing, settings.healthDisablingFile(), threads, layer.background());
-        RequestRouter router = new RequestRouter(layer, health, s3, site, toMain);
-        routers.add(router);
-        handlers.add(new HttpFrontend.ReactorHandler(own, router));
+        routers.put(own, new RequestRouter(layer, health, s3, site, toMain));
     }
 
     /** Adds what all reactors have counted to the usage log. Must be called on the main reactor. */
     CompletableFuture<Void> flushUsage() {
-        return CompletableFuture.allOf(routers.stream()
+        return CompletableFuture.allOf(routers.values().stream()
                 .map(router -> router.main().reversed().call(router.gateway().usageLog()::flush))
                 .toArray(CompletableFuture[]::new));
     }
@@ -174,6 +172,8 @@ public final class GatewayServer implements AutoCloseable {
 
     /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */
     public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate) throws IOException {
+        List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
+        routers.forEach((own, router) -> handlers.add(new HttpFrontend.ReactorHandler(own, router)));
         HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, HttpFrontend.Limits.DEFAULT);
         frontends.add(frontend);
         return frontend.port();

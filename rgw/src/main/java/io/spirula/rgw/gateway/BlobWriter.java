@@ -1,7 +1,6 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
@@ -13,6 +12,7 @@ import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.BufferRetention;
 import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.FutureFailures;
@@ -226,10 +226,10 @@ final class BlobWriter {
     private CompletableFuture<Void> writePiece(BlobStore blobs, BlobRef blob) {
         long index = pieces++;
         Bytes data = piece.toBytes();
-        PooledBuffer.retain(data);
-        return FutureFailures.attempt(() -> store.throttle()
-                        .call(data.size(), () -> blob.owner(bucketId, key).write(blobs, blob.id(), index, data)))
-                .whenComplete((_, _) -> PooledBuffer.release(data));
+        return BufferRetention.during(
+                data,
+                () -> store.throttle()
+                        .call(data.size(), () -> blob.owner(bucketId, key).write(blobs, blob.id(), index, data)));
     }
 
     /**
@@ -239,9 +239,8 @@ final class BlobWriter {
     private CompletableFuture<Void> digest(Bytes complete) {
         if (encryptor == null) {
             WorkerPool workers = complete.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();
-            PooledBuffer.retain(complete);
-            digested = digested.thenCompose(x -> workers.run(() -> md5.update(complete)))
-                    .whenComplete((_, _) -> PooledBuffer.release(complete));
+            digested = BufferRetention.during(
+                    complete, () -> digested.thenCompose(x -> workers.run(() -> md5.update(complete))));
         }
         return digested;
     }

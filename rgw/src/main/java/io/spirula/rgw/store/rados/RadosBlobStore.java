@@ -1,7 +1,6 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
@@ -14,6 +13,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.BufferRetention;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,8 +49,8 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
         Bytes object = object(id, index);
         WriteOperation operation = new WriteOperation().writeFull(data);
         attributes.forEach(operation::setXattr);
-        PooledBuffer.retain(data); // The write may have to be sent again.
-        return context.call(() -> operate(object, operation)).whenComplete((_, _) -> PooledBuffer.release(data));
+        // The write may have to be sent again.
+        return BufferRetention.during(data, () -> context.call(() -> operate(object, operation)));
     }
 
     /** Implements {@link StoreRepair#attributes}. */

@@ -23,7 +23,7 @@ class ShardLoadTrackerTest extends TableSimulation {
     private static final int SHARD_BYTES = 8 << 20;
 
     private final Random random = new Random(1);
-    private final Gateway gateway = new Gateway(random, SETTINGS.withShardBytes(SHARD_BYTES));
+    private Gateway gateway = new Gateway(random, SETTINGS.withShardBytes(SHARD_BYTES));
 
     private static Bytes row(int number) {
         return Bytes.of(HexFormat.of().toHexDigits(number));
@@ -72,6 +72,14 @@ class ShardLoadTrackerTest extends TableSimulation {
         create(SHARD_BYTES / 4);
 
         assertThat(load(16, () -> random.nextInt(1000))).isEmpty();
+    }
+
+    @Test
+    void fewClientsOnEachOfManyReactorsSplitAShard() {
+        gateway = new Gateway(random, SETTINGS.withShardBytes(SHARD_BYTES).withReactors(8));
+        create(SHARD_BYTES / 4);
+
+        assertThat(load(16, () -> random.nextInt(1000))).isNotEmpty();
     }
 
     @Test
