@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated cluster: the code of the real monitors, OSDs and clients on simulated hosts, disks and a simulated
@@ -34,6 +35,7 @@ public final class SimCluster {
     private final SimHost operator;
 
     private final List<SimOsd> osds = new ArrayList<>();
+    private @Nullable OsdMap lastKnownMap;
 
     public SimCluster(Simulation simulation, int osdCount, SortedMap<String, String> options) {
         this(simulation, 1, osdCount, osdCount, options);
@@ -110,9 +112,13 @@ public final class SimCluster {
         return monitors.getFirst();
     }
 
-    /** Returns the leading monitor's OSD map. */
+    /** Returns the leading monitor's OSD map, or the last known one while that monitor has yet to load its map. */
     public OsdMap osdMap() {
-        return leader().daemon().osdmap().map();
+        OsdMap map = leader().daemon().osdmap().map();
+        if (map.epoch() > 0 || lastKnownMap == null) {
+            lastKnownMap = map;
+        }
+        return lastKnownMap;
     }
 
     /** Cuts an OSD off from all other OSDs, and from the monitors if {@code alsoFromMonitor} is set. */
