@@ -117,6 +117,9 @@ record RollbackableShardWrite(List<ObjectChange> changes, List<ObjectChange> und
 
     private static void keep(
             Bytes name, PreWriteObjectState old, SortedMap<Bytes, Bytes> attributes, Set<Bytes> added) {
+        if (name.equals(ShardPositionAttribute.ATTRIBUTE)) {
+            return; // A rollback does not verify the shard, and would label one that was misplaced since as correct.
+        }
         Bytes before = old.attributes().get(name);
         if (before == null) {
             added.add(name);
