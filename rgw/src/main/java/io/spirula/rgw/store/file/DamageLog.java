@@ -29,13 +29,13 @@ final class DamageLog {
 
     /** Writes a line to the gateway's log, and to the file if the disk accepts it. */
     void warn(String line) {
-        warnings.incrementAndGet();
         LOG.warn("{}", printable(line));
         try {
             append(line);
         } catch (IOException e) {
             LOG.warn("cannot write to {}: {}", file, e.getMessage());
         }
+        warnings.incrementAndGet(); // Whoever sees the count finds the line.
     }
 
     /** Writes a line to the file only. */
