@@ -27,8 +27,10 @@ import java.util.function.Predicate;
  * @param revertedShards the shards that lack a write which they had committed, because their disk reverted to an
  *     earlier state
  * @param having the shards that have that write
+ * @param isDoubtful whether a later write may have been acknowledged, because only one restarted shard lacks it
  */
-record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedShards, Set<PgShard> having) {
+record EcCommonLogHead(
+        PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedShards, Set<PgShard> having, boolean isDoubtful) {
     /**
      * Computes the newest write to keep from the shards' PG infos and the newest PG log.
      *
@@ -75,6 +77,9 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
                                         .hasMissing()
                                 : restarted.contains(member));
         EVersion head = newestRestorable(reached, mayBeAcknowledged.or(having -> canLoseAny(having, redundancy)));
+        EVersion doubtful = newestRestorable(
+                reached,
+                having -> reached.keySet().stream().allMatch(one -> having.contains(one) || restarted.contains(one)));
         PgLogSlice kept = upTo(log, head);
         // Writes that skip a shard change no object's size, so the statistics of a skipped member are right.
         PgInfo closest = candidates.entrySet().stream()
@@ -87,7 +92,8 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
                 kept,
                 PgInfoUpdates.withUpdate(closest, head, head, lastUserVersion(closest, kept)),
                 goneBack,
-                reached.keySet());
+                reached.keySet(),
+                doubtful.compareTo(head) > 0);
     }
 
     /**

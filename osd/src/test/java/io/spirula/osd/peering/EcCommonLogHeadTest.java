@@ -91,6 +91,16 @@ class EcCommonLogHeadTest {
     }
 
     @Test
+    void undoingAWriteThatOnlyARestartedMemberLacksIsDoubtful() {
+        assertThat(of(20, 19).isDoubtful()).isFalse();
+        restarted.add(new PgShard(1, 1));
+        assertThat(of(20, 19).isDoubtful()).isTrue();
+        assertThat(of(19, 20).isDoubtful()).isFalse();
+        assertThat(of(20, 19, 19).isDoubtful()).isFalse();
+        assertThat(of(20, 19, 20, 20).isDoubtful()).isFalse();
+    }
+
+    @Test
     void aWriteThatOneMemberLacksIsKeptIfItSurvivesAnotherLoss() {
         assertThat(kept(20, 20, 20, 20)).isEqualTo(20);
         assertThat(kept(20, 20, 20, 19)).isEqualTo(20);
