@@ -3,6 +3,7 @@ package io.spirula.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.osd.OsdPgTemp;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,25 @@ class OperatorMistakesTest extends ErasureScenario {
         simulation.runFor(Duration.ofSeconds(30));
         assertThat(health()).doesNotContain("PG_AVAILABILITY");
         assertThat(await(io.read(OBJECT, 0, 100))).isEqualTo(DATA);
+    }
+
+    /** The monitors can grant the primary's request and repeat the command in one epoch, which then changes nothing. */
+    @Test
+    void aPrimaryAsksAgainIfANewMapLacksItsActingSet() {
+        startReplicated(3);
+        List<Integer> reversed = cluster.osdMap().pgToUpActing(pg).acting().reversed();
+        String command = "{\"prefix\":\"osd pg-temp\",\"pgid\":\"" + pg + "\",\"id\":" + reversed + "}";
+        boolean[] isAsked = {false};
+        cluster.network().observe((from, message) -> {
+            isAsked[0] |= message instanceof OsdPgTemp;
+            return true;
+        });
+        command(command);
+        await("the primary asks for the up set", () -> isAsked[0]);
+        simulation.runFor(Duration.ofMillis(1));
+        command(command);
+        await(io.writeFull(OBJECT, DATA));
+        assertThat(cluster.osdMap().pgTemp()).isEmpty();
     }
 
     @Test

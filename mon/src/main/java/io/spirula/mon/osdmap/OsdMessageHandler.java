@@ -158,11 +158,12 @@ public final class OsdMessageHandler {
     /**
      * Returns whether an OSD's pg_temp request must be applied. It must come from the PG's current primary, and must
      * differ from the committed OSD map. This keeps a former primary or a delayed duplicate from undoing a newer
-     * request. Ceph: OSDMonitor::preprocess_pgtemp.
+     * request. An acting set whose OSDs are all down would be removed at once. Ceph: OSDMonitor::preprocess_pgtemp.
      */
     private boolean isPgTempChange(int osd, PgId pg, List<Integer> acting) {
         OsdMap map = osdmap.map();
         return map.pgToUpActing(pg).actingPrimary() == osd
+                && (acting.isEmpty() || acting.stream().anyMatch(map::isUp))
                 && (!map.pgTemp().getOrDefault(pg, List.of()).equals(acting)
                         || map.primaryTemp().containsKey(pg));
     }

@@ -168,6 +168,9 @@ public final class OsdDaemon {
             host.capacity.check();
             scrubScheduler.tick();
             host.pgs.expireWaiting();
+            if (boot.isActive()) {
+                host.requests.askAgainIfPassedOver();
+            }
             core.reactor.schedule(TICK, this::tick);
         }
     }

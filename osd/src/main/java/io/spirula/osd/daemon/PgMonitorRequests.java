@@ -16,8 +16,11 @@ import java.util.TreeMap;
  * queue_want_up_thru and queue_want_pg_temp.
  */
 final class PgMonitorRequests {
+    /** A request for an acting set, and the epoch of this OSD's map when it was last made. */
+    private record Wanted(List<Integer> acting, int epoch) {}
+
     private final OsdCore core;
-    private final Map<PlacementGroup, List<Integer>> wantedActing = new LinkedHashMap<>();
+    private final Map<PlacementGroup, Wanted> wantedActing = new LinkedHashMap<>();
     private int wantedUpThru;
     private int askedUpThru;
 
@@ -34,7 +37,7 @@ final class PgMonitorRequests {
     }
 
     void acting(PlacementGroup pg, List<Integer> acting) {
-        wantedActing.put(pg, acting);
+        wantedActing.put(pg, new Wanted(acting, core.map().epoch()));
     }
 
     /** Drops a PG's pending pg_temp request, because a new interval has begun. */
@@ -54,7 +57,21 @@ final class PgMonitorRequests {
             askedUpThru = wantedUpThru;
             sendOnceMapsAreKept(new OsdAlive(core.map().epoch(), wantedUpThru));
         }
-        wantedActing.forEach(this::askActing);
+        wantedActing.forEach((pg, wanted) -> askActing(pg, wanted.acting()));
+    }
+
+    /**
+     * Repeats the pg_temp requests that a newer OSD map has not granted. The monitors may have accepted one, and then
+     * replaced it with an operator's command in the same epoch.
+     */
+    void askAgainIfPassedOver() {
+        int epoch = core.map().epoch();
+        wantedActing.replaceAll((pg, wanted) -> {
+            if (wanted.epoch() < epoch) {
+                askActing(pg, wanted.acting());
+            }
+            return new Wanted(wanted.acting(), epoch);
+        });
     }
 
     void askActing(PlacementGroup pg, List<Integer> acting) {
