@@ -63,6 +63,27 @@ class RevertedDiskTest extends ErasureScenario {
         assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEWER);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 1", "0, 2", "1, 0", "2, 1"})
+    void withOneCodingShardThePgWaitsForAMemberThatStartsLate(int shard, int lateShard) {
+        start(3, "k=2 m=1 stripe_unit=32", true);
+        SimOsd late = osd(lateShard);
+        losePower(osd(shard), writeTwice(shard), late);
+        late.restart();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEWER);
+    }
+
+    @Test
+    void aDoubtfulWriteIsUndoneOnceTheAbsentMemberIsDeclaredLost() {
+        start(3, "k=2 m=1 stripe_unit=32", true);
+        SimOsd gone = osd(2);
+        losePower(osd(1), writeTwice(1), gone);
+        simulation.runFor(Duration.ofSeconds(60));
+        assertThat(health()).contains("PG_AVAILABILITY", "1 pg down");
+        command("{\"prefix\":\"osd lost\",\"id\":" + gone.id() + ",\"yes_i_really_mean_it\":true}");
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(OLDER);
+    }
+
     /** The map still shows the member's former process, so the primary cannot know that its disk may have gone back. */
     @Test
     void aMemberThatHasNotBootedYetDoesNotTakePartInPeering() {

@@ -196,10 +196,8 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
         // A restarted member may have lost a write that was acknowledged, and that just enough others have. Keeping a
         // write without a spare shard is safe only if no shard has unnoticed damage.
         EcCommonLogHead newer = EcCommonLogHead.of(candidates, authority, log, redundancy, restarted.keySet(), 0);
-        if (newer.isDoubtful()
-                && candidates.size() < core.map.minSize()
-                && waitingForAll(prior).pgDown()) {
-            return new PeeringState.Down(waitingForAll(prior)); // With so few members, it could not serve anyway.
+        if (newer.isDoubtful() && waitingForAll(prior).pgDown()) {
+            return new PeeringState.Down(waitingForAll(prior)); // An absent member has the write, or never had it.
         }
         if (!newer.log().head().equals(head.log().head())) {
             ShardProbeRequest request =
