@@ -141,6 +141,9 @@ public final class ScrubRepair {
      * the write's log entry, and receives the current object unless it has been deleted since.
      */
     public void repairPeerCopy(PgShard member, ObjectId object) {
+        if (!member.equals(pg.self()) && pg.members().peerInfo(member) == null) {
+            return; // A read of a former member was under way when its copy of the PG was purged.
+        }
         if (pg.members().unfound().isIncompleteAt(member, object)) {
             pg.members().unfound().triedInVain(member, object); // backfill replaces it
             return;

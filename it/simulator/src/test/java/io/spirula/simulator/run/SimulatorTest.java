@@ -183,6 +183,7 @@ class SimulatorTest {
         2801041 | ''
         45002609 | --erasure 0
         45133709 | --erasure 1
+        45136139 | --erasure 1
         """)
     void seedsThatOnceFailedPass(long seed, String options) {
         run(seed, settings(options + (options.contains("--only") ? " --watchers 0 --hasty 0 --calls 0" : "")));
