@@ -315,7 +315,7 @@ public final class ErasureBackend implements PgBackend {
                 ofShard(write.changes(), data.object, data.shards, pg.self().shard());
         changes.replaceAll(ShardBufferAllocator::forStore);
         // A lost object is deleted without preparation, even if its onode is damaged. That cannot be undone.
-        boolean canUndo = prepared instanceof EncodedWrite || store.unchangeable(collection, touching(changes)) == null;
+        boolean canUndo = prepared instanceof EncodedWrite || store.unchangeable(collection, PreWriteObjectState.touching(changes)) == null;
         RollbackableShardWrite own = canUndo
                 ? RollbackableShardWrite.of(write.newest().version(), changes, data.old)
                 : new RollbackableShardWrite(changes, List.of());
@@ -366,7 +366,7 @@ public final class ErasureBackend implements PgBackend {
      * that shard first.
      */
     private Optional<PgWrite> applicable(PgWrite write) {
-        if (!applied.copies().canApply(touching(write.changes()))) {
+        if (!applied.copies().canApply(PreWriteObjectState.touching(write.changes()))) {
             return Optional.empty();
         }
         PgLogEntry entry = write.newest();
@@ -392,17 +392,6 @@ public final class ErasureBackend implements PgBackend {
             }
         }
         return versions;
-    }
-
-    /**
-     * Returns a write's changes, preceded by a touch of each changed object, so that the check for damaged onodes
-     * covers every object. Objects to be removed need the check too, because they are first preserved for rollback.
-     */
-    private static List<ObjectChange> touching(List<ObjectChange> changes) {
-        List<ObjectChange> all = new ArrayList<>(changes.size() + 1);
-        changes.forEach(change -> all.add(new ObjectChange.Touch(change.changed())));
-        all.addAll(changes);
-        return all;
     }
 
     /**

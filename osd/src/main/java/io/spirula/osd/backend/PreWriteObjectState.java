@@ -144,7 +144,34 @@ record PreWriteObjectState(long size, SortedMap<Bytes, Bytes> attributes, Sorted
                 ranges.forEach(range -> read.accept(object, range));
             }
         });
-        reads.then(() -> done.accept(Optional.of(found)), _ -> done.accept(Optional.empty()));
+        reads.then(() -> confirm(own, changes, found, done), _ -> done.accept(Optional.empty()));
+    }
+
+    /** Passes on the state, unless an onode has turned out to be damaged while old data was being read. */
+    private static void confirm(
+            LocalShardReader own,
+            List<ObjectChange> changes,
+            Map<ObjectId, PreWriteObjectState> found,
+            ReadCallback done) {
+        if (found.values().stream().allMatch(old -> old.data.isEmpty())) {
+            done.accept(Optional.of(found));
+            return;
+        }
+        own.store()
+                .lookUp(
+                        () -> own.store().unchangeable(own.collection(), touching(changes)) == null,
+                        isIntact -> done.accept(isIntact ? Optional.of(found) : Optional.empty()));
+    }
+
+    /**
+     * Returns a write's changes, preceded by a touch of each changed object, so that the check for damaged onodes
+     * covers every object. Objects to be removed need the check too, because they are first preserved for rollback.
+     */
+    static List<ObjectChange> touching(List<ObjectChange> changes) {
+        List<ObjectChange> all = new ArrayList<>(changes.size() + 1);
+        changes.forEach(change -> all.add(new ObjectChange.Touch(change.changed())));
+        all.addAll(changes);
+        return all;
     }
 
     /** Returns the range of the old data that new data covers, or null if it covers none. */
