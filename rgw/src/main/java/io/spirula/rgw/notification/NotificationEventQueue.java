@@ -298,7 +298,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
                 return discard(event, "the topic has been deleted");
             }
             if (topic.attribute(Topic.ENDPOINT).isEmpty()) {
-                return remove(event);
+                return discard(event, "the topic has no endpoint");
             }
             if (isExpired(event.event, timeToLive(topic))) {
                 return discard(event, "they have outlived their time to live");

@@ -314,6 +314,28 @@ class NotificationTest {
     }
 
     @Test
+    void creatingATopicAgainWithoutAttributesKeepsItsWaitingEvents() {
+        configure("alice", "");
+        available = false;
+        s3.sendAs("alice", "PUT", "/bkt/a", "data");
+        assertThat(topic("alice", "CreateTopic", "Name=events").body()).contains(ARN);
+        available = true;
+        retryAfter(Duration.ofHours(1), queue);
+        assertThat(events()).containsExactly("ObjectCreated:Put a");
+    }
+
+    @Test
+    void theEventsOfATopicWithoutAnEndpointAreNotDroppedSilently() {
+        configure("alice", "");
+        available = false;
+        s3.sendAs("alice", "PUT", "/bkt/a", "data");
+        topic("alice", "CreateTopic", "Name=events", endpoint(""));
+        long failures = s3.gateway.backgroundFailures();
+        retryAfter(Duration.ofHours(1), queue);
+        assertThat(s3.gateway.backgroundFailures()).isEqualTo(failures + 1);
+    }
+
+    @Test
     void lifecycleRulesCauseEvents() {
         configure("alice", "<Event>s3:LifecycleExpiration:*</Event>");
         s3.sendAs("alice", "PUT", "/bkt/a", "data");

@@ -56,7 +56,10 @@ public final class TopicOperations {
                 .run(call, form, new TopicRegistry(call.gateway()));
     }
 
-    /** Creates a topic, or changes the attributes of the sender's topic with this name. */
+    /**
+     * Creates a topic, or replaces the attributes of the sender's topic with this name. A request without attributes
+     * leaves them as they are, because applications send it to learn the ARN.
+     */
     private static CompletableFuture<Response> create(RequestContext call, QueryParameters form, TopicRegistry topics) {
         String name = form.get("Name", "");
         S3Error.INVALID_ARGUMENT.throwUnless(name.matches("[A-Za-z0-9_-]{1,256}"), "The topic's name is not valid.");
@@ -74,7 +77,9 @@ public final class TopicOperations {
                         TopicAuthorizer.require(call, present, Action.CREATE_TOPIC);
                     }
                     String owner = present == null ? call.userId() : present.owner();
-                    return new Topic(arn.region(), arn.account(), name, owner, attributes);
+                    return present != null && attributes.isEmpty()
+                            ? present
+                            : new Topic(arn.region(), arn.account(), name, owner, attributes);
                 })
                 .thenApply(x -> respond("CreateTopic", call, xml -> xml.text("TopicArn", arn.toString())));
     }
