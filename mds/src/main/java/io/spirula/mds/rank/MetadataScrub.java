@@ -190,6 +190,9 @@ final class MetadataScrub {
         this.errno = errno;
         damaged.values().forEach(Inode::unpin);
         mark.report();
+        if (repairs) {
+            fs.damage().clearSnapshots(_ -> true); // The next request reports what the repair has not restored.
+        }
         if (salvage.restored > 0) {
             fs.log().warn("scrub has restored " + salvage.restored + " lost inodes, which belong to root now");
         }

@@ -191,11 +191,13 @@ final class SessionWatchdog {
             String size = fs.cache().size() + "/" + fs.settings().cacheItems();
             metrics.add(warning(MdsHealthMetric.CACHE_OVERSIZED, "MDS cache is too large (" + size + " inodes)"));
         }
-        if (!fs.damage().all().isEmpty()) {
+        fs.damage().clearSnapshots(id -> fs.snapshots().get(id) == null);
+        String damage = fs.damage().summary();
+        if (!damage.isEmpty()) {
             metrics.add(new MdsHealthMetric(
                     MdsHealthMetric.DAMAGE,
                     HealthChecks.Severity.ERR,
-                    "Metadata damage detected: " + fs.damage().summary(),
+                    "Metadata damage detected: " + damage,
                     Map.of()));
         }
         return metrics;

@@ -159,6 +159,8 @@ final class LookupOps {
                 request.fs.namespace().omit(directory, target.snapshot(), Directory.nameOf(entry.key));
                 if (isHead) {
                     request.fs.damage().report(entry.ino, DamageTable.Kind.INODE, "a listing has left it out");
+                } else {
+                    request.reportSnapshotDamage(directory, target.snapshot());
                 }
             } else if (isHead && inode.disowns(directory, Directory.nameOf(entry.key))) {
                 directory.directory().reportDamage(request.fs.damage());

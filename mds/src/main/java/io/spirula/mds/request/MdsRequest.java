@@ -23,6 +23,7 @@ import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
 import io.spirula.mds.state.SnapRealms;
+import io.spirula.mds.state.SnapshotTable;
 import io.spirula.mds.state.SubtreeMap;
 import io.spirula.mds.state.WrongRankException;
 import java.time.Duration;
@@ -358,8 +359,32 @@ final class MdsRequest implements Runnable {
 
     /** Returns whether a directory is known to have lost dentries of a snapshot or the head. */
     boolean hasLostNames(Inode directory, long snapshot) {
-        return directory.directory().isDamaged()
-                || fs.cache().directories().lostNamesInRepair(directory, snapshot, this);
+        if (directory.directory().isDamaged()) {
+            return true;
+        }
+        boolean hasLost = fs.cache().directories().lostNamesInRepair(directory, snapshot, this);
+        if (hasLost) {
+            reportSnapshotDamage(directory, snapshot);
+        }
+        return hasLost;
+    }
+
+    /** Returns the inode that a directory names in a snapshot. Its loss is damage of that snapshot. */
+    Inode entry(long ino, Inode directory, long snapshot) {
+        try {
+            return inode(ino);
+        } catch (ErrnoException e) {
+            reportSnapshotDamage(directory, snapshot);
+            throw e;
+        }
+    }
+
+    /** Reports that a snapshot lacks entries of a directory, unless the snapshot has been removed. */
+    void reportSnapshotDamage(Inode directory, long id) {
+        SnapshotTable.Snapshot snapshot = fs.snapshots().get(id);
+        if (snapshot != null) {
+            fs.damage().report(snapshot, directory);
+        }
     }
 
     /** Revokes the other clients' conflicting caps, so that the attributes in a getattr mask are up to date. */

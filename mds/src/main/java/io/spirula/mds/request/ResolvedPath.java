@@ -92,9 +92,9 @@ record ResolvedPath(
                 if (ino == 0 && request.hasLostNames(directory, at.snapshot)) { // The name may be among the lost ones.
                     throw new ErrnoException(request.op != null && request.op.isWrite() ? Errno.EROFS : Errno.EIO);
                 }
-                // A repair does not restore the inodes that only a snapshot names, so their loss is no damage to
-                // report.
-                Inode inode = ino == 0 ? null : at.snapshot == HEAD ? request.entry(ino) : request.inode(ino);
+                Inode inode = ino == 0
+                        ? null
+                        : at.snapshot == HEAD ? request.entry(ino) : request.entry(ino, directory, at.snapshot);
                 if (inode != null && at.snapshot == HEAD && inode.disowns(directory, name)) {
                     directory.directory().reportDamage(request.fs.damage());
                     throw new ErrnoException(Errno.EIO);

@@ -148,6 +148,7 @@ class DamagedDirectoryTest {
         assertThat(lookUp("/older/d/" + NAMES.getFirst())).isEqualTo(-Errno.EIO);
         assertThat(lookUp("/newer/d/" + NAMES.getFirst())).isEqualTo(-Errno.ENOENT);
         assertThat(diff("/newer/d", "/older")).isEqualTo(-Errno.EIO);
+        assertThat(fs.daemon().state.damage().summary()).isEqualTo("snapshot older of 0x1 lacks entries of /d");
     }
 
     @ParameterizedTest
