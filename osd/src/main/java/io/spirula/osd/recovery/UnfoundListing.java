@@ -14,7 +14,9 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.PgPeeringView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the output of {@code pg list_unfound}. Source: PrimaryLogPG::do_command. */
@@ -38,7 +40,7 @@ public final class UnfoundListing {
         List<Object> objects = new ArrayList<>();
         boolean more = false;
         for (ObjectId object : unfound.tailSet(after, false)) {
-            PgMissing.Item item = members.missing().find(object);
+            PgMissing.Item item = missingItem(members, object);
             more = objects.size() == MOST;
             if (more) {
                 break;
@@ -62,6 +64,16 @@ public final class UnfoundListing {
                 .put("objects", objects)
                 .putAll(search)
                 .put("more", more);
+    }
+
+    /** Returns what the primary misses of an object. In an erasure-coded PG, only other members may miss it. */
+    private static PgMissing.@Nullable Item missingItem(PgPeeringView members, ObjectId object) {
+        return Stream.concat(
+                        Stream.of(members.missing()), members.others().stream().map(members::missingAt))
+                .map(missing -> missing.find(object))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
