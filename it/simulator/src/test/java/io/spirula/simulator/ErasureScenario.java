@@ -34,6 +34,9 @@ abstract class ErasureScenario extends ClusterScenario {
     /** The reports of damaged shards in the cluster's log. */
     final List<String> repairs = new ArrayList<>();
 
+    /** The reports of objects that may have been deleted in the cluster's log. */
+    final List<String> doubts = new ArrayList<>();
+
     SimCluster cluster;
     AsyncRados client;
     IoCtx pool;
@@ -79,6 +82,10 @@ abstract class ErasureScenario extends ClusterScenario {
                         .map(LogEntry::text)
                         .filter(text -> text.contains(" copy of "))
                         .forEach(repairs::add);
+                log.entries().stream()
+                        .map(LogEntry::text)
+                        .filter(text -> text.contains("may have been deleted"))
+                        .forEach(doubts::add);
             }
             return true;
         });

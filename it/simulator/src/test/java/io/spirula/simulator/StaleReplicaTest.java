@@ -122,6 +122,30 @@ class StaleReplicaTest extends ErasureScenario {
     }
 
     @Test
+    void aRepairSaysThatItMayReviveAnObjectWhichOnlyOneReplicaHas() {
+        create(true);
+        Transaction back = restoring(2);
+        await(io.remove(OBJECT));
+        changeStore(2, back);
+        assertThat(doubts).isEmpty();
+        command("{\"prefix\":\"pg repair\",\"pgid\":\"" + pg + "\"}");
+        await("the doubt is reported", () -> !doubts.isEmpty());
+        assertThat(doubts.getFirst()).contains(":o:head");
+    }
+
+    @Test
+    void twoReplicasSayThatTheyMayReviveAnObject() {
+        create(true);
+        Transaction back = restoring(0);
+        await(io.remove(OBJECT));
+        command("{\"prefix\":\"osd pool set\",\"pool\":\"e\",\"var\":\"size\",\"val\":\"2\"}");
+        changeStore(0, back);
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(OLDER);
+        await("the doubt is reported", () -> !doubts.isEmpty());
+        assertThat(doubts.getFirst()).contains(":o:head");
+    }
+
+    @Test
     void soonAfterARestartRequestsCostNoFurtherMessages() {
         create(true);
         changeStore(0, new Transaction());

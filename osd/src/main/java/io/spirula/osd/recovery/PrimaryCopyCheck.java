@@ -139,6 +139,11 @@ final class PrimaryCopyCheck {
             loaded.dispute();
             pg.damaged().add(object);
         } else if (!isLeftover) {
+            if (isReplicated
+                    && !newest.equals(EVersion.ZERO)
+                    && witnessesOf(EVersion.ZERO).size() >= having.size()) {
+                pg.logError("half of the members lack " + object + ", which may have been deleted; restoring it");
+            }
             versions.forEach((member, version) -> {
                 if (!version.equals(newest)) {
                     pg.reportStaleCopy(member, object, newest);

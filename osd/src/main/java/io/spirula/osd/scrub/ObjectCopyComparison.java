@@ -127,6 +127,10 @@ final class ObjectCopyComparison {
             repair = mismatch ? null : repair(chosen);
             if (repair != null) {
                 findings.add(repair);
+                if (mayRevive(repair)) {
+                    findings.warnings.add(scrub.pg() + " soid " + object
+                            + " : most members lack it, so it may have been deleted; a repair restores it");
+                }
                 if (!repair.isRemoval() && !scrub.redundancy().isRecoverable(shards(c -> c.found != null))) {
                     findings.lost.add(object);
                 }
@@ -137,6 +141,14 @@ final class ObjectCopyComparison {
             }
         }
         keepForSnapSet(repair);
+    }
+
+    /** Returns whether a repair restores an object for which neither the log nor most replicas vouch. */
+    private boolean mayRevive(ScrubFindings.Repair repair) {
+        return scrub.redundancy().isReplicated()
+                && !repair.isRemoval()
+                && 2 * repair.absent().size() > copies.size()
+                && scrub.latest().apply(object) == null;
     }
 
     /** Keeps an authoritative copy of the object for the snap set check, or the primary's if there is none. */

@@ -93,7 +93,7 @@ public final class ScrubFindings {
     final List<String> lines = new ArrayList<>();
     /** The lines for the cluster log that add information to errors. */
     final List<String> notices = new ArrayList<>();
-    /** The warnings for the cluster log, one for each large omap object. */
+    /** The warnings for the cluster log, about large omaps and objects that may have been deleted. */
     final List<String> warnings = new ArrayList<>();
     /** The authoritative copy of each object, or the primary's if there is none. */
     final NavigableMap<ObjectId, AuthoritativeCopy> authoritative = new TreeMap<>();
