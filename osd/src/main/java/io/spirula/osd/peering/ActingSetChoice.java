@@ -159,17 +159,56 @@ record ActingSetChoice(
     /**
      * Chooses the acting set of an erasure-coded PG. For each shard it prefers the OSD of the up set, then that of the
      * current acting set, then any other that has the shard. An OSD of the up set that lacks its shard is backfilled.
+     *
+     * <p>Unlike in Ceph, an OSD gets no second shard while it keeps one for which the up set has no OSD. Otherwise
+     * marking OSDs out could gather more than m shards on one disk.
      */
     private static @Nullable ActingSetChoice chooseShards(
             PgShard authority, PgOsdMapView map, SortedMap<PgShard, PgInfo> infos) {
         EVersion oldest = Objects.requireNonNull(infos.get(authority), "the authority has no info")
                 .logTail();
-        SortedSet<PgShard> up = map.shards(map.up());
+        SortedSet<PgShard> targets = map.shards(map.up());
+        ActingSetChoice choice = chooseShards(authority, map, infos, targets, oldest);
+        for (PgShard spared = choice.needlessSecondShard(map, infos, targets, oldest);
+                spared != null;
+                spared = choice.needlessSecondShard(map, infos, targets, oldest)) {
+            targets.remove(spared);
+            choice = chooseShards(authority, map, infos, targets, oldest);
+        }
+        return map.redundancy().isRecoverable(map.shards(choice.want)) ? choice : null;
+    }
+
+    /**
+     * Returns a target whose OSD also keeps a shard that has no target, and without which the acting set is no smaller.
+     * Returns null if there is none.
+     */
+    private @Nullable PgShard needlessSecondShard(
+            PgOsdMapView map, SortedMap<PgShard, PgInfo> infos, SortedSet<PgShard> targets, EVersion oldest) {
+        for (PgShard target : targets) {
+            PgShard now = at(target.shard(), map.shards(map.acting()));
+            boolean isNeedless = backfill.contains(target)
+                    || now != null && !now.equals(target) && isLogContiguous(infos.get(now), oldest);
+            if (isNeedless
+                    && map.shards(want).stream()
+                            .anyMatch(kept -> kept.osd() == target.osd() && at(kept.shard(), targets) == null)) {
+                return target;
+            }
+        }
+        return null;
+    }
+
+    /** Chooses an OSD for each shard, given the members of the up set that are to get their shards. */
+    private static ActingSetChoice chooseShards(
+            PgShard authority,
+            PgOsdMapView map,
+            SortedMap<PgShard, PgInfo> infos,
+            SortedSet<PgShard> targets,
+            EVersion oldest) {
         SortedSet<PgShard> acting = map.shards(map.acting());
         TreeSet<PgShard> backfill = new TreeSet<>();
         List<Integer> want = new ArrayList<>();
         for (int shard = 0; shard < map.size(); shard++) {
-            PgShard target = at(shard, up);
+            PgShard target = at(shard, targets);
             if (target != null && !isLogContiguous(infos.get(target), oldest)) {
                 backfill.add(target);
                 target = null;
@@ -186,9 +225,7 @@ record ActingSetChoice(
                 want.set(other.shard(), other.osd());
             }
         });
-        return map.redundancy().isRecoverable(map.shards(want))
-                ? new ActingSetChoice(authority, List.copyOf(want), backfill, new TreeSet<>())
-                : null;
+        return new ActingSetChoice(authority, List.copyOf(want), backfill, new TreeSet<>());
     }
 
     private static @Nullable PgShard at(int shard, SortedSet<PgShard> members) {

@@ -31,6 +31,7 @@ import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -503,8 +504,10 @@ final class PgPeeringData {
         return map.shards(map.acting()).size();
     }
 
+    /** Returns whether each replica or shard has an OSD of its own in the acting set. */
     boolean isFullSize() {
-        return acting() >= map.size();
+        return acting() >= map.size()
+                && Set.copyOf(map.acting()).size() == map.acting().size();
     }
 
     boolean needsBackfill(PgShard target) {

@@ -185,6 +185,7 @@ class SimulatorTest {
         45133709 | --erasure 1
         45136139 | --erasure 1
         45136825 | --erasure 1
+        45139353 | --erasure 1
         """)
     void seedsThatOnceFailedPass(long seed, String options) {
         run(seed, settings(options + (options.contains("--only") ? " --watchers 0 --hasty 0 --calls 0" : "")));
