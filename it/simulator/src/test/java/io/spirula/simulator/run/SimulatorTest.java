@@ -182,6 +182,7 @@ class SimulatorTest {
         2634033 | --data-shards 2
         2801041 | ''
         45002609 | --erasure 0
+        45007960 | --erasure 0
         45133709 | --erasure 1
         45136139 | --erasure 1
         45136825 | --erasure 1
