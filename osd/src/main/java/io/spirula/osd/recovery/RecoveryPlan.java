@@ -297,9 +297,14 @@ public final class RecoveryPlan {
         if (backfill != null) {
             backfill.arrived(object);
         }
-        if (!members.isReplicated() && !isInFlight(object) && members.missingAnywhere(object) != null) {
-            again.add(object); // another shard turned out to be damaged when it was read for this push
+        if (!isInFlight(object) && isStillNeeded(object)) {
+            again.add(object); // Another member's turn has come during this push, or its copy was found damaged.
         }
+    }
+
+    private boolean isStillNeeded(ObjectId object) {
+        return members.missingAnywhere(object) != null
+                || backfills.values().stream().anyMatch(backfill -> backfill.isInFlight(object));
     }
 
     // Backfill

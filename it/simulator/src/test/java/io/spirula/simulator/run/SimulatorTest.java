@@ -183,6 +183,7 @@ class SimulatorTest {
         2801041 | ''
         45002609 | --erasure 0
         45007960 | --erasure 0
+        45010260 | --erasure 0
         45133709 | --erasure 1
         45136139 | --erasure 1
         45136825 | --erasure 1
