@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Message;
+import io.spirula.common.message.pg.OsdPgPull;
 import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.types.ObjectId;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.memory.MemoryStore;
 import io.spirula.simulator.check.FinalStateChecker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +146,35 @@ class StaleReplicaTest extends ErasureScenario {
         assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(OLDER);
         await("the doubt is reported", () -> !doubts.isEmpty());
         assertThat(doubts.getFirst()).contains(":o:head");
+    }
+
+    /** The target's process has had the PG from the start, so it has no other reason to doubt its replica. */
+    @Test
+    void aBackfillTargetDoesNotCloneItsOldReplicaWhileThePrimaryRepairsItsOwn() {
+        create(true);
+        SimOsd target = osd(2);
+        command("{\"prefix\":\"osd set\",\"key\":\"noup\"}");
+        command("{\"prefix\":\"osd down\",\"ids\":[\"" + target.id() + "\"]}");
+        for (int i = 0; i < 20; i++) {
+            await(io.writeFull(OBJECT, NEWER));
+        }
+        long snapshot = await(io.createSnapshot("s")).id();
+        ObjectId clone = object().withSnap(snapshot);
+        osd(0).damage(collection(0), object(), MemoryStore.DamagedObjectPart.BLOCK);
+        boolean[] isPulled = {false};
+        cluster.network().observe((from, message) -> {
+            isPulled[0] |= message instanceof OsdPgPull;
+            return true;
+        });
+        command("{\"prefix\":\"osd unset\",\"key\":\"noup\"}");
+        await("the primary repairs its replica", () -> isPulled[0]);
+        osd(1).host().stall(Duration.ofSeconds(3));
+        command("{\"prefix\":\"osd set\",\"key\":\"norecover\"}");
+        simulation.runFor(Duration.ofSeconds(5));
+        await(io.append(OBJECT, Bytes.of("!")));
+        command("{\"prefix\":\"osd unset\",\"key\":\"norecover\"}");
+        await("it is clean", cluster::isClean);
+        assertThat(target.store().data(collection(2), clone)).isEqualTo(NEWER);
     }
 
     @Test

@@ -50,13 +50,16 @@ final class DamagedReplicaObjects {
 
     /**
      * Like {@link #canApply(List)}, but also requires that this replica has the versions on which the write is based.
-     * Otherwise the write would give a stale copy the current version.
+     * Otherwise the write would give a stale copy the current version. A backfill target has such a copy if the primary
+     * had to repair its own before it could push it.
      */
     boolean canApply(PgWrite write) {
         if (!canApply(write.changes())) {
             return false;
         }
-        ObjectId stale = pg.members().mayHaveStaleCopies() ? findStale(write) : null;
+        boolean mayBeStale =
+                pg.members().mayHaveStaleCopies() || pg.members().info().isIncomplete();
+        ObjectId stale = mayBeStale ? findStale(write) : null;
         if (stale != null) {
             LOG.error("{}: cannot write to {}, because this replica is stale", pg, stale);
             add(write.changes());
