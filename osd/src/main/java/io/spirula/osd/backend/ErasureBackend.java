@@ -315,7 +315,8 @@ public final class ErasureBackend implements PgBackend {
                 ofShard(write.changes(), data.object, data.shards, pg.self().shard());
         changes.replaceAll(ShardBufferAllocator::forStore);
         // A lost object is deleted without preparation, even if its onode is damaged. That cannot be undone.
-        boolean canUndo = prepared instanceof EncodedWrite || store.unchangeable(collection, PreWriteObjectState.touching(changes)) == null;
+        boolean canUndo = prepared instanceof EncodedWrite
+                || store.unchangeable(collection, PreWriteObjectState.touching(changes)) == null;
         RollbackableShardWrite own = canUndo
                 ? RollbackableShardWrite.of(write.newest().version(), changes, data.old)
                 : new RollbackableShardWrite(changes, List.of());

@@ -33,7 +33,8 @@ final class ClientSession {
     OsdCaps caps() {
         AuthenticatedPeer now = connection.authenticated();
         if (now != null && !now.equals(peer)) {
-            caps = OsdCaps.of(AuthCaps.decode(now.caps()), connection.socketAddr().ip());
+            caps = OsdCaps.of(
+                    AuthCaps.decode(now.caps()), connection.socketAddr().ip());
             peer = now;
         }
         return caps;
