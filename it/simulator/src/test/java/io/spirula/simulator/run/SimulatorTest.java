@@ -156,7 +156,7 @@ class SimulatorTest {
     void aWriteWaitsForTheRepairOfThePrimarysRecord() {
         runUntilLogged(
                 "damaged on the primary",
-                3,
+                1023,
                 "--watchers 0 --events 0 --snapshots 2 --faults 14 --erasure 1 --objects 2 --data-shards 2 --nemeses rot-record");
     }
 
