@@ -160,8 +160,8 @@ record ActingSetChoice(
      * Chooses the acting set of an erasure-coded PG. For each shard it prefers the OSD of the up set, then that of the
      * current acting set, then any other that has the shard. An OSD of the up set that lacks its shard is backfilled.
      *
-     * <p>Unlike in Ceph, an OSD gets no second shard while it keeps one for which the up set has no OSD. Otherwise
-     * marking OSDs out could gather more than m shards on one disk.
+     * <p>An OSD gets no second shard while it keeps one for which the up set has no OSD. Otherwise marking OSDs out
+     * could gather more than m shards on one disk.
      */
     private static @Nullable ActingSetChoice chooseShards(
             PgShard authority, PgOsdMapView map, SortedMap<PgShard, PgInfo> infos) {
