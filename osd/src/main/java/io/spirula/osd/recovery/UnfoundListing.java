@@ -14,9 +14,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.PgPeeringView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the output of {@code pg list_unfound}. Source: PrimaryLogPG::do_command. */
@@ -68,12 +66,8 @@ public final class UnfoundListing {
 
     /** Returns what the primary misses of an object. In an erasure-coded PG, only other members may miss it. */
     private static PgMissing.@Nullable Item missingItem(PgPeeringView members, ObjectId object) {
-        return Stream.concat(
-                        Stream.of(members.missing()), members.others().stream().map(members::missingAt))
-                .map(missing -> missing.find(object))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+        PgMissing.Item own = members.missing().find(object);
+        return own != null ? own : members.missingAnywhere(object);
     }
 
     /**
