@@ -335,7 +335,6 @@ public final class ErasureBackend implements PgBackend {
             return;
         }
         List<PgLogEntry> entries = skipped.stream().map(EncodedLogEntry::entry).toList();
-        entries.forEach(entry -> pg.requireOwn(entry.object()));
         applied.order().lookUp(() -> PartialWriteCatchUp.readInfos(pg, entries, List.of()), infos -> {
             infos.keySet().removeIf(pg.members()::isMissing);
             Transaction transaction = new Transaction();

@@ -36,6 +36,9 @@ public final class PgWrite {
      */
     static final PgWrite NONE = new PgWrite(List.of(), List.of());
 
+    /** The length in bytes of the encoded changes of an overwrite, without the name of its object. */
+    private static final int USUAL_CHANGE_BYTES = 352;
+
     private final List<EncodedLogEntry> records;
     private final List<ObjectChange> changes;
     private @Nullable Collection<ObjectId> objects;
@@ -156,20 +159,34 @@ public final class PgWrite {
                 .toList());
     }
 
+    /** Encodes the write. The head ends with a CRC32C of both parts, which a replica verifies before it uses them. */
     EncodedLogAndData encode() {
-        Encoder out = new Encoder(256 + 768 * records.size()).list(records, (record, o) -> o.bytes(record.encoded()));
-        Bytes data = ObjectChangeCodec.encode(changes, out);
+        int expected = USUAL_CHANGE_BYTES
+                + newest().object().nameBytes()
+                + records.getLast().encoded().size();
+        Encoder out = new Encoder(expected).list(records, (record, o) -> o.bytes(record.encoded()));
+        Bytes data = ObjectChangeCodec.encode(changes, newest().object(), out);
+        out.u32(data.crc32c(out.crc32c(0, out.size())));
         return new EncodedLogAndData(out.toBytes(), data);
     }
 
     /**
      * Decodes the output of {@link #encode}.
      *
-     * @throws MalformedInput if the encoding is invalid
+     * @throws MalformedInput if the encoding is damaged or invalid
      */
     static PgWrite decode(Bytes head, Bytes data) {
-        Decoder in = new Decoder(head);
+        Decoder all = new Decoder(head);
+        Bytes checked = all.raw(head.size() - Integer.BYTES);
+        if (all.i32() != data.crc32c(checked.crc32c(-1))) {
+            throw new MalformedInput("the checksum of a write is wrong");
+        }
+        Decoder in = new Decoder(checked);
         List<EncodedLogEntry> records = in.list(d -> EncodedLogEntry.decode(d.bytes()));
-        return new PgWrite(records, ObjectChangeCodec.decode(in, data));
+        if (records.isEmpty()) {
+            throw new MalformedInput("a write has no log entry");
+        }
+        return new PgWrite(
+                records, ObjectChangeCodec.decode(in, records.getLast().entry().object(), data));
     }
 }

@@ -10,6 +10,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
 import java.util.Collection;
 import java.util.List;
@@ -24,16 +25,46 @@ record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedR
     static final int NOT_CAUGHT_UP = -Errno.ESTALE;
 
     /**
-     * Decodes the write in a primary's sub-op.
+     * Decodes the write in a primary's sub-op, and checks that the PG's log and the store accept it.
      *
-     * @throws MalformedInput if the encoding is invalid
+     * @throws MalformedInput without any effect, if the write is damaged or invalid
      */
     PgWrite decode(OsdRepOp message) {
         PgWrite write = PgWrite.decode(message.logEntries(), message.transaction());
+        EVersion before = pg.log().head();
+        for (EncodedLogEntry record : write.records()) {
+            pg.requireOwn(record.entry().object());
+            if (record.entry().version().compareTo(before) <= 0) {
+                throw new MalformedInput("the write " + record.entry().version() + " does not follow " + before);
+            }
+            before = record.entry().version();
+        }
+        if (write.records().getLast().info() == null) {
+            throw new MalformedInput("the write " + before + " has no statistics");
+        }
         for (ObjectChange change : write.changes()) {
             pg.requireOwn(change.object());
+            pg.requireOwn(change.changed());
+            if (!isValid(change)) {
+                throw new MalformedInput("the write " + before + " has an impossible change of " + change.object());
+            }
         }
         return write;
+    }
+
+    private boolean isValid(ObjectChange change) {
+        return switch (change) {
+            case ObjectChange.Write o -> fits(o.offset(), o.data().size());
+            case ObjectChange.Xor o ->
+                fits(o.offset(), o.data().size()) && !pg.members().isReplicated();
+            case ObjectChange.Zero o -> fits(o.offset(), o.length());
+            case ObjectChange.Truncate o -> fits(0, o.size());
+            default -> true;
+        };
+    }
+
+    private static boolean fits(long offset, long length) {
+        return offset >= 0 && length >= 0 && length <= ObjectStore.MAX_OBJECT_BYTES - offset;
     }
 
     /** Appends a write's entries to the PG log, and returns the PG's last_complete. */

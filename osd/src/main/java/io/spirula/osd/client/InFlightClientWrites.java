@@ -218,7 +218,7 @@ final class InFlightClientWrites {
         }
         if (pg.members().isDegraded(object)) {
             progress.refuse(op, Errno.EIO);
-        } else if (pg.log().resultOf(op.reqid()) == null) {
+        } else if (!pg.log().hasResultOf(op.reqid())) {
             progress.restart(op); // mark_unfound_lost has discarded this write's version
         } else {
             answered.run();

@@ -61,7 +61,7 @@ final class MetadataCopyLimiter {
         long added = 0;
         for (ObjectChange change : changes) {
             if (change instanceof ObjectChange.SetAttributes set) {
-                added += ObjectStore.weight(set.attributes());
+                added += set.encoded().weight();
             } else if (change instanceof ObjectChange.OmapSetHeader set) {
                 added += set.header().size();
             } else if (change instanceof ObjectChange.Clone) {

@@ -1,16 +1,16 @@
 package io.spirula.osd.op;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.EncodedAttributes;
 import io.spirula.osd.store.ObjectChange;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -144,11 +144,12 @@ public final class ObjectContext extends ObjectLock {
 
     /** Returns the change that writes the object_info_t xattr and, for a head, the SnapSet xattr. */
     ObjectChange storeMetadata() {
-        SortedMap<Bytes, Bytes> attributes = new TreeMap<>();
-        attributes.put(ObjectInfo.ATTRIBUTE, state.encode(id));
-        if (id.snap() == ObjectId.HEAD) {
-            attributes.put(SnapSet.ATTRIBUTE, encodedSnapSet);
+        boolean isHead = id.snap() == ObjectId.HEAD;
+        Encoder out = new Encoder(ObjectState.ENCODED_BYTES + id.nameBytes() + encodedSnapSet.size());
+        out.u32(isHead ? 2 : 1).bytes(ObjectInfo.ATTRIBUTE).sized(info -> state.encode(id, info));
+        if (isHead) {
+            out.bytes(SnapSet.ATTRIBUTE).bytes(encodedSnapSet);
         }
-        return new ObjectChange.SetAttributes(id, attributes);
+        return new ObjectChange.SetAttributes(id, new EncodedAttributes(out.toBytes()));
     }
 }

@@ -17,6 +17,9 @@ import java.util.TreeMap;
 
 /** An object's metadata, which operations change while they run. Ceph: ObjectState, with its object_info_t. */
 final class ObjectState implements Cloneable {
+    /** A little more than the usual length in bytes of an encoded state, without the object's name. */
+    static final int ENCODED_BYTES = 296;
+
     boolean exists;
     /**
      * Whether the object was deleted, but is still in the store, because its clones need its snap set. Ceph:
@@ -181,6 +184,12 @@ final class ObjectState implements Cloneable {
 
     /** Encodes the state as Ceph's object_info_t. */
     Bytes encode(ObjectId id) {
+        Encoder out = new Encoder(ENCODED_BYTES + id.nameBytes());
+        encode(id, out);
+        return out.toBytes();
+    }
+
+    void encode(ObjectId id, Encoder out) {
         ObjectInfo info = new ObjectInfo(
                 id,
                 version,
@@ -198,7 +207,7 @@ final class ObjectState implements Cloneable {
                 omapDigest,
                 allocationHint,
                 lost.encoded());
-        return new Encoder(256 + id.name().size()).put(ObjectInfo.CODEC, info).toBytes();
+        out.put(ObjectInfo.CODEC, info);
     }
 
     /**

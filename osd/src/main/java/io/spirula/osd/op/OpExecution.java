@@ -221,7 +221,7 @@ public final class OpExecution {
                 case ObjectChange.Zero o -> (o.offset() | o.length()) % BLOCK_BYTES == 0 ? 0 : 2 * BLOCK_BYTES;
                 case ObjectChange.OmapSet o -> o.pairs().size();
                 case ObjectChange.OmapSetHeader o -> o.header().size();
-                case ObjectChange.SetAttributes o -> ObjectStore.weight(o.attributes());
+                case ObjectChange.SetAttributes o -> o.encoded().weight();
                 default -> 0;
             };
         }

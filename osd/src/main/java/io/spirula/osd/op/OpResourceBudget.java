@@ -165,8 +165,7 @@ public final class OpResourceBudget {
             case ObjectChange.OmapRemove o -> size(o.keys()) + (long) o.keys().size() * PAIR_BYTES / 2;
             case ObjectChange.OmapRemoveRange o ->
                 (long) o.first().size() + o.last().size();
-            case ObjectChange.SetAttributes o ->
-                size(o.attributes().keySet()) + size(o.attributes().values());
+            case ObjectChange.SetAttributes o -> o.encoded().size();
             case ObjectChange.RemoveAttribute o -> o.name().size();
             default -> 0;
         };

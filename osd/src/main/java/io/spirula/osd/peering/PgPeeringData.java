@@ -30,6 +30,7 @@ import io.spirula.osd.pglog.PgLogMerge;
 import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -321,17 +322,9 @@ final class PgPeeringData {
      * last_user_version.
      */
     void updateInfoFromLog(long lastUserVersion) {
-        EVersion complete = log.head();
-        if (!missing.isEmpty()) {
-            complete = EVersion.ZERO;
-            EVersion firstMissing = missing.byNeed().firstKey();
-            for (PgLogEntry entry : log.entries()) {
-                if (entry.version().compareTo(firstMissing) >= 0) {
-                    break;
-                }
-                complete = entry.version();
-            }
-        }
+        EVersion complete = missing.isEmpty()
+                ? log.head()
+                : log.newestBefore(missing.byNeed().firstKey());
         info(PgInfoUpdates.withLogTail(
                 PgInfoUpdates.withUpdate(info, log.head(), complete, lastUserVersion), log.tail()));
     }
@@ -515,7 +508,9 @@ final class PgPeeringData {
     }
 
     List<PgShard> otherParticipants() {
-        return participants.stream().filter(p -> !p.equals(self)).toList();
+        List<PgShard> others = new ArrayList<>(participants);
+        others.remove(self);
+        return others;
     }
 
     /** Returns the PG infos of this OSD and all known peers, each with its number of missing objects. */

@@ -1,5 +1,6 @@
 package io.spirula.osd.pgcore;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.pg.LastPgStatsReport;
 import io.spirula.common.pg.PgStats;
@@ -19,6 +20,9 @@ public final class PgStatsTracker {
     private final PgContext pg;
     private final BiConsumer<ObjectId, ObjectStatSumDelta> changing;
     private PgObjectStatSum counters;
+
+    private LastPgStatsReport report = LastPgStatsReport.of(PgStats.EMPTY);
+    private Bytes encodedReport = PgFastInfo.encodeReport(PgStats.EMPTY);
 
     /**
      * Creates the statistics from the PG's info.
@@ -63,10 +67,16 @@ public final class PgStatsTracker {
 
     /** Returns the part of the PG's info that a write changes. */
     public PgFastInfo fastInfo(long lastUserVersion) {
-        return new PgFastInfo(
-                lastUserVersion,
-                counters,
-                LastPgStatsReport.of(pg.members().info().stats()));
+        return new PgFastInfo(lastUserVersion, counters, encodedReport());
+    }
+
+    private Bytes encodedReport() {
+        PgStats stats = pg.members().info().stats();
+        if (!report.isOf(stats)) {
+            report = LastPgStatsReport.of(stats);
+            encodedReport = PgFastInfo.encodeReport(stats);
+        }
+        return encodedReport;
     }
 
     /**
@@ -80,6 +90,8 @@ public final class PgStatsTracker {
             throw new MalformedInput("a write of " + pg.id() + " has no statistics");
         }
         counters = info.counters();
-        return info.into(pg.members().info().stats());
+        return info.report().equals(encodedReport())
+                ? now()
+                : info.into(pg.members().info().stats());
     }
 }

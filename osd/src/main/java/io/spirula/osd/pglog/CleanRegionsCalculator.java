@@ -40,7 +40,7 @@ public final class CleanRegionsCalculator {
             case ObjectChange.Truncate truncate -> clean.withDirtyDataFrom(truncate.size());
             case ObjectChange.OmapSet _, ObjectChange.OmapSetHeader _ -> clean.withDirtyOmap();
             case ObjectChange.OmapRemove _, ObjectChange.OmapRemoveRange _ -> clean.withDirtyOmap();
-            case ObjectChange.OmapClear _ -> clean.withDirtyOmap();
+            case ObjectChange.OmapClear _, ObjectChange.LogAppend _ -> clean.withDirtyOmap();
             case ObjectChange.Touch _, ObjectChange.SetAllocHint _, ObjectChange.SetAttributes _ -> clean;
             case ObjectChange.RemoveAttribute _, ObjectChange.RemoveAttributes _ -> clean;
             case ObjectChange.Remove _, ObjectChange.Clone _ -> CleanRegions.DIRTY;

@@ -6,7 +6,6 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import java.util.BitSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +102,7 @@ public final class EcPartialWrites {
      * Returns the version of the first write whose data a shard lacks: the first log entry after {@code head} that does
      * not skip the shard. Returns {@link EVersion#MAX} if there is none.
      */
-    public static EVersion firstLacked(List<PgLogEntry> entries, EVersion head, int shard) {
+    public static EVersion firstLacked(Iterable<PgLogEntry> entries, EVersion head, int shard) {
         for (PgLogEntry entry : entries) {
             if (entry.version().compareTo(head) > 0 && !skips(entry, shard)) {
                 return entry.version();

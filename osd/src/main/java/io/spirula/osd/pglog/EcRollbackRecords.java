@@ -75,7 +75,7 @@ public final class EcRollbackRecords {
         }
         records.put(write, undo);
         Encoder out = new Encoder(256);
-        Bytes data = ObjectChangeCodec.encode(undo, out);
+        Bytes data = ObjectChangeCodec.encode(undo, ObjectId.MIN, out);
         meta.put(
                 key(write),
                 new Encoder(64 + data.size()).bytes(out.toBytes()).bytes(data).toBytes());
@@ -171,7 +171,7 @@ public final class EcRollbackRecords {
         Decoder in = new Decoder(value);
         Decoder head = new Decoder(in.bytes());
         EVersion write = new Decoder(key.slice(PREFIX.size(), key.size() - PREFIX.size())).get(EVersion.CODEC);
-        records.put(write, ObjectChangeCodec.decode(head, in.bytes()));
+        records.put(write, ObjectChangeCodec.decode(head, ObjectId.MIN, in.bytes()));
     }
 
     private static Bytes key(EVersion write) {

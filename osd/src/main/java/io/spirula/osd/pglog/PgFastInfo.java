@@ -1,5 +1,6 @@
 package io.spirula.osd.pglog;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.pg.LastPgStatsReport;
 import io.spirula.common.pg.PgStats;
@@ -7,16 +8,25 @@ import io.spirula.common.pg.PgStats;
 /**
  * The fields of the PG info that every write changes and that cannot be derived from its log entry. Ceph:
  * pg_fast_info_t.
+ *
+ * @param report the encoded {@link LastPgStatsReport}, which most writes leave as it is
  */
-public record PgFastInfo(long lastUserVersion, PgObjectStatSum counters, LastPgStatsReport report) {
+public record PgFastInfo(long lastUserVersion, PgObjectStatSum counters, Bytes report) {
+    private static final int REPORT_BYTES = encodeReport(PgStats.EMPTY).size();
+
     public static final Codec<PgFastInfo> CODEC = Codec.of(
             (i, out) -> out.u64(i.lastUserVersion)
                     .put(PgObjectStatSum.CODEC, i.counters)
-                    .put(LastPgStatsReport.CODEC, i.report),
-            in -> new PgFastInfo(in.u64(), in.get(PgObjectStatSum.CODEC), in.get(LastPgStatsReport.CODEC)));
+                    .raw(i.report),
+            in -> new PgFastInfo(in.u64(), in.get(PgObjectStatSum.CODEC), in.raw(REPORT_BYTES)));
+
+    /** Returns the {@link #report} of a PG with these statistics. */
+    public static Bytes encodeReport(PgStats stats) {
+        return LastPgStatsReport.CODEC.toBytes(LastPgStatsReport.of(stats));
+    }
 
     /** Returns the given PG statistics, updated with the counters and the last report in this record. */
     public PgStats into(PgStats pgStats) {
-        return counters.into(report.into(pgStats));
+        return counters.into(LastPgStatsReport.CODEC.fromBytes(report).into(pgStats));
     }
 }

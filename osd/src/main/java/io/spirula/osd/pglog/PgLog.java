@@ -2,7 +2,6 @@ package io.spirula.osd.pglog;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.OpReturn;
 import io.spirula.common.pg.PgLogDup;
 import io.spirula.common.pg.PgLogEntry;
@@ -13,19 +12,20 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.store.LogPage;
 import io.spirula.osd.store.ObjectStore;
-import java.util.ArrayDeque;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * A placement group's log: its newest writes, oldest first, indexed by object and by request. It also keeps the results
  * of trimmed requests ("dups"), to detect resends. Ceph: PGLog.
  *
- * <p>Changes are persisted through {@link PgMetaObject}. An append writes one omap key, and a trim only moves the tail.
- * The key of a trimmed entry stays as long as its dup is needed, and such keys are removed in batches. A PG split
- * rewrites the whole log as one list of entries and one list of dups.
+ * <p>Entries stay in the encoding that the primary has made, in memory and in the {@link PgMetaObject}. An append
+ * stores one {@link LogPage}, and a trim only moves the tail. The page of a trimmed entry stays as long as its dup is
+ * needed. Any other change rewrites the whole log as one list of entries and one list of dups. The caller must then
+ * store the whole PG info too, because the newest entry's fast info is gone.
  */
 public final class PgLog {
     /**
@@ -56,59 +57,48 @@ public final class PgLog {
     /** The key of the stored tail, which is the version before the oldest entry. */
     public static final Bytes TAIL_KEY = Bytes.of("_log_tail");
 
-    private static final Bytes DUP_PREFIX = Bytes.of("dup_");
-    /** The exclusive end of the omap key range of the dups. */
-    private static final Bytes DUPS_END = Bytes.of("dup`");
-    /**
-     * The key of the list of entries that {@link #storeAsLists} writes. It sorts before the records of later entries.
-     */
+    /** The key of the list of entries that {@link #storeAsLists} writes. It sorts before the pages of later entries. */
     public static final Bytes ENTRY_LIST_KEY = Bytes.of("+entries");
     /** The key of the list of dups that {@link #storeAsLists} writes. */
     private static final Bytes DUP_LIST_KEY = Bytes.of("_dups");
 
+    // The keys of all pages begin with the first of these, and sort before the second.
+    private static final Bytes PAGE_PREFIX = Bytes.of("0");
+    private static final Bytes PAGES_END = Bytes.of("1");
+
+    /** The offset of the object in an encoded entry, which follows the structure's header and the kind of entry. */
+    private static final int OBJECT_OFFSET = 10;
+
     private static final int LOAD_BATCH_SIZE = 1000;
     private static final int LOAD_BYTES_MAX = 4 << 20;
-
+    /** The length in bytes of an encoded entry with a name of 128 bytes. */
+    private static final long ORDINARY_ENTRY_BYTES = 320;
     /**
-     * The average memory in bytes that an entry may use for long names, snaps and op results. A PG log that uses more
-     * is trimmed earlier.
+     * The average memory in bytes that an entry may use beyond that, for long names, snaps and op results. A PG log
+     * that uses more is trimmed earlier.
      */
     private static final long EXTRA_BYTES_PER_ENTRY = 128;
 
     private static final long EXTRA_BYTES_MIN = 256 << 10;
 
-    /** The maximum bytes of per-op results that a dup keeps: eight return codes, or four with one output. */
-    private static final int DUP_RETURN_BYTES_MAX = 256;
-
     private static final int COPIED_REQUESTS_MAX = 10;
-
-    private static final int RETURN_BYTES = 32;
-    private static final int OUTPUT_BYTES = 56;
 
     private final PgMetaObject meta;
     private final Supplier<Limits> limits;
     private final EcRollbackRecords rollbacks;
     private final UndoneWrites undone;
-    private final ArrayDeque<PgLogEntry> entries = new ArrayDeque<>();
-    private final PgLogIndex index = new PgLogIndex(entries);
-    private final LinkedHashMap<ReqId, PgLogDup> dups = new LinkedHashMap<>();
+
+    private RecordRing<PgLogEntry> entries = new RecordRing<>(PgLogEntry.CODEC, OBJECT_OFFSET);
+    private LoggedRequests requests = new LoggedRequests(List.of());
+
     /** The number of dups, counted from the oldest, that are stored together under {@link #DUP_LIST_KEY}. */
     private int listedDups;
     /**
      * The version up to which entries are stored together under {@link #ENTRY_LIST_KEY}; zero if there is no such list.
      */
     private EVersion listedUpTo = EVersion.ZERO;
-    /**
-     * The dups that have an omap key of their own. The others are restored from the keys of their trimmed entries, or
-     * from the dup list.
-     */
-    private final Set<ReqId> detached = new HashSet<>();
-
-    /** The oldest version for which an entry may still have an omap key of its own. */
-    private EVersion firstRecord = EVersion.ZERO;
-
-    /** The encoded list of all dups, or null if it has changed since. */
-    private @Nullable Bytes encodedDups;
+    /** The oldest version with which a stored page may end. */
+    private EVersion firstPage = EVersion.ZERO;
 
     private EVersion head = EVersion.ZERO;
     private EVersion tail = EVersion.ZERO;
@@ -128,9 +118,8 @@ public final class PgLog {
     /** Creates a log in memory from another OSD's, for comparison. */
     static PgLog of(PgLogSlice record) {
         PgLog log = new PgLog(new PgMetaObject(ShardPgId.replica(new PgId(0, 0))), () -> Limits.DEFAULT);
+        log.rebuild(List.of(), record.entries());
         log.tail = record.tail();
-        log.head = record.tail();
-        record.entries().forEach(log::append);
         log.head = record.head();
         return log;
     }
@@ -163,12 +152,17 @@ public final class PgLog {
     }
 
     public int dupCount() {
-        return dups.size();
+        return requests.dupCount();
     }
 
-    /** Returns the newest entry for an object, or null if there is none. */
+    /** Returns the newest entry that has changed an object, or null if there is none. */
     public @Nullable PgLogEntry latest(ObjectId object) {
-        return index.find(object);
+        int index = entries.find(encode(object), at -> !PgLogEntry.isError(entries.encoded(at)));
+        return index < 0 ? null : entries.get(index);
+    }
+
+    private static Bytes encode(ObjectId object) {
+        return ObjectId.CODEC.toBytes(object);
     }
 
     /** Returns an object's version, or zero if the log has no entry for the object or it was deleted. */
@@ -177,35 +171,32 @@ public final class PgLog {
         return latest == null || latest.isDelete() ? EVersion.ZERO : latest.version();
     }
 
+    /** Returns whether {@link #resultOf} knows a request. */
+    public boolean hasResultOf(ReqId request) {
+        return requests.contains(request) || requests.findCopied(request) != null;
+    }
+
     /**
      * Returns the result of a request that was carried out before, or null if it is unknown. A resent request gets the
      * same reply.
      */
     public @Nullable LoggedResult resultOf(ReqId request) {
-        PgLogEntry entry = index.find(request);
-        if (entry != null) {
-            return new LoggedResult(entry.version(), entry.userVersion(), entry.returnCode(), entry.opReturns());
-        }
-        PgLogDup dup = dups.get(request);
-        return dup == null
-                ? copiedResultOf(request)
-                : new LoggedResult(dup.version(), dup.userVersion(), dup.returnCode(), dup.opReturns());
-    }
-
-    /**
-     * Returns the result that the entry of a copy-from records for a request on its source, or null. This is the last
-     * resort, because the record lacks the outputs of the request's operations.
-     */
-    private @Nullable LoggedResult copiedResultOf(ReqId request) {
-        PgLogEntry copy = index.findCopyOf(request);
-        if (copy == null) {
+        PgLogDup own = requests.find(request);
+        // The entry of a copy-from is the last resort, because it lacks the outputs of the request's operations.
+        PgLogDup found = own != null ? own : requests.findCopied(request);
+        if (found == null) {
             return null;
         }
-        return copy.extraReqIds().stream()
-                .filter(extra -> extra.reqId().equals(request))
-                .map(extra -> new LoggedResult(copy.version(), extra.userVersion(), extra.returnCode(), List.of()))
-                .findFirst()
-                .orElse(null);
+        int index = entries.firstAfter(found.version(), 0) - 1;
+        PgLogEntry entry = index < 0 ? null : entries.get(index);
+        List<OpReturn> returns = entry != null && isOf(found, entry) ? entry.opReturns() : found.opReturns();
+        return new LoggedResult(found.version(), found.userVersion(), found.returnCode(), returns);
+    }
+
+    private static boolean isOf(@Nullable PgLogDup result, PgLogEntry entry) {
+        return result != null
+                && result.reqId().equals(entry.reqId())
+                && result.version().equals(entry.version());
     }
 
     /**
@@ -213,16 +204,18 @@ public final class PgLog {
      * first, and at most ten. Ceph: get_object_reqids.
      */
     public List<ExtraReqId> recentRequests(ObjectId object) {
-        if (latest(object) == null) {
-            return List.of();
+        List<ExtraReqId> found = new ArrayList<>();
+        if (latest(object) != null) {
+            entries.find(encode(object), at -> {
+                PgLogEntry entry = entries.get(at);
+                if (isOf(requests.find(entry.reqId()), entry)) {
+                    found.add(new ExtraReqId(entry.reqId(), entry.userVersion(), entry.returnCode()));
+                    found.addAll(entry.extraReqIds());
+                }
+                return found.size() >= COPIED_REQUESTS_MAX;
+            });
         }
-        return entries.reversed().stream()
-                .filter(entry -> entry.object().equals(object) && entry.equals(index.find(entry.reqId())))
-                .flatMap(entry -> Stream.concat(
-                        Stream.of(new ExtraReqId(entry.reqId(), entry.userVersion(), entry.returnCode())),
-                        entry.extraReqIds().stream()))
-                .limit(COPIED_REQUESTS_MAX)
-                .toList();
+        return found.stream().limit(COPIED_REQUESTS_MAX).toList();
     }
 
     public void append(PgLogEntry entry) {
@@ -235,14 +228,43 @@ public final class PgLog {
      * @throws IllegalStateException if it is not newer than the head
      */
     public void append(EncodedLogEntry record) {
-        PgLogEntry entry = record.entry();
-        if (entry.version().compareTo(head) <= 0) {
-            throw new IllegalStateException("log entry " + entry.version() + " does not follow " + head);
+        requireAfter(head, record.entry());
+        add(record.entry(), LogPage.decode(record.encoded()).entries());
+        head = record.entry().version();
+        meta.append(key(head), record.encoded());
+    }
+
+    private static void requireAfter(EVersion before, PgLogEntry entry) {
+        if (entry.version().compareTo(before) <= 0) {
+            throw new IllegalStateException("log entry " + entry.version() + " does not follow " + before);
         }
-        entries.addLast(entry);
-        head = entry.version();
-        index.appended(entry);
-        meta.put(key(entry.version()), record.encoded());
+    }
+
+    private void add(PgLogEntry entry, Bytes encoded) {
+        if (entry.isLost()) {
+            forgetLostRequests(entry);
+        }
+        entries.add(encoded);
+        requests.add(entry);
+    }
+
+    /**
+     * Forgets the requests of an object's versions that were marked lost, so that a client that resends such a request
+     * has it executed again. Ceph replies as if it had been done.
+     */
+    private void forgetLostRequests(PgLogEntry lost) {
+        eachAbout(lost.object(), lost.revertingTo(), at -> requests.forget(entries.get(at)));
+    }
+
+    /** Passes the indexes of an object's entries after {@code since} to an action, the newest first. */
+    private void eachAbout(ObjectId object, EVersion since, IntConsumer action) {
+        int first = entries.firstAfter(since, 0);
+        entries.find(encode(object), at -> {
+            if (at >= first) {
+                action.accept(at);
+            }
+            return at < first;
+        });
     }
 
     /**
@@ -252,20 +274,14 @@ public final class PgLog {
     public EVersion trimTarget(EVersion complete) {
         Limits now = limits.get();
         int excess = Math.min(entries.size() - now.maxEntries, now.trimMax);
-        if (index.extraBytes() > Math.max(EXTRA_BYTES_MIN, now.maxEntries * EXTRA_BYTES_PER_ENTRY)) {
+        long extraBytes = entries.bytes() + requests.copiedBytes() - ORDINARY_ENTRY_BYTES * entries.size();
+        if (extraBytes > Math.max(EXTRA_BYTES_MIN, now.maxEntries * EXTRA_BYTES_PER_ENTRY)) {
             excess = Math.max(excess, Math.min(entries.size() / 4, now.trimMax));
         } else if (excess < now.trimMin && now.trimMin <= now.trimMax) {
             return tail;
         }
-        EVersion target = tail;
-        for (Iterator<PgLogEntry> i = entries.iterator(); excess > 0 && i.hasNext(); excess--) {
-            EVersion version = i.next().version();
-            if (version.compareTo(complete) > 0) {
-                break;
-            }
-            target = version;
-        }
-        return target;
+        int count = Math.min(excess, entries.firstAfter(complete, 0));
+        return count <= 0 ? tail : entries.version(count - 1);
     }
 
     /** Removes the entries up to {@code to} and keeps their requests' results as dups. */
@@ -274,155 +290,107 @@ public final class PgLog {
             return;
         }
         if (!undone.objects().isEmpty()) {
-            entries.stream().takeWhile(e -> e.version().compareTo(to) <= 0).forEach(undone::trimmed);
+            entries.stream(0, entries.firstAfter(to, 0)).forEach(undone::trimmed);
         }
-        retire(to);
-        if (tail.compareTo(to) < 0 && to.compareTo(head) <= 0) {
-            tail = to;
-        }
+        tail = to.compareTo(head) <= 0 ? to : newestUpTo(to);
         meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
-        dropOldest(limits.get().maxDups);
-        dropRecords();
+        retire();
+        dropPages();
     }
 
-    /** Removes the entries up to {@code to} from memory, and keeps their requests' results as dups. */
-    private void retire(EVersion to) {
-        while (!entries.isEmpty() && entries.getFirst().version().compareTo(to) <= 0) {
-            PgLogEntry entry = entries.removeFirst();
-            tail = entry.version();
-            if (index.trimmed(entry)) {
-                dups.put(
-                        entry.reqId(),
-                        new PgLogDup(
-                                entry.reqId(),
-                                entry.version(),
-                                entry.userVersion(),
-                                entry.returnCode(),
-                                dupReturns(entry)));
-                encodedDups = null;
-            }
+    /** Removes the entries up to the tail from memory, and keeps the newest of their requests' results as dups. */
+    private void retire() {
+        entries.removeFirst(entries.firstAfter(tail, 0));
+        requests.trimmed(tail);
+        int dropped = requests.limitDups(limits.get().maxDups);
+        if (listedDups > 0 && dropped >= listedDups) {
+            meta.remove(DUP_LIST_KEY);
         }
-    }
-
-    private static List<OpReturn> dupReturns(PgLogEntry entry) {
-        long bytes = 0;
-        for (OpReturn one : entry.opReturns()) {
-            bytes += RETURN_BYTES
-                    + (one.output().isEmpty() ? 0 : OUTPUT_BYTES + one.output().size());
-        }
-        return bytes > DUP_RETURN_BYTES_MAX ? List.of() : entry.opReturns();
-    }
-
-    /** Returns a trimmed entry without the large parts that its dup does not need. */
-    private static PgLogEntry shortened(PgLogEntry entry) {
-        return entry.isClone() ? entry.withSnaps(List.of()) : entry.withResults(entry.returnCode(), dupReturns(entry));
+        listedDups = Math.max(0, listedDups - dropped);
     }
 
     /**
-     * Removes the omap keys of trimmed entries that no dup needs. The newest one stays, because it holds the PG's
+     * Removes the stored pages of trimmed entries that no dup needs. The newest one stays, because it holds the PG's
      * statistics.
      */
-    private void dropRecords() {
-        EVersion needed = tail;
-        int skipped = 0;
-        for (PgLogDup dup : dups.values()) {
-            if (skipped++ >= listedDups && !detached.contains(dup.reqId())) {
-                needed = dup.version().compareTo(tail) < 0 ? dup.version() : tail;
-                break;
-            }
-        }
-        if (needed.compareTo(firstRecord) > 0) {
-            meta.removeRange(key(firstRecord), key(needed));
-            firstRecord = needed;
+    private void dropPages() {
+        EVersion needed = listedDups < requests.dupCount() ? requests.dupVersion(listedDups) : tail;
+        if (needed.compareTo(firstPage) > 0) {
+            meta.removeRange(key(firstPage), key(needed));
+            firstPage = needed;
         }
         if (needed.compareTo(listedUpTo) > 0 && !listedUpTo.equals(EVersion.ZERO)) {
-            removeEntryList();
+            meta.remove(ENTRY_LIST_KEY);
+            listedUpTo = EVersion.ZERO;
         }
     }
 
-    private void removeEntryList() {
-        meta.remove(ENTRY_LIST_KEY);
-        listedUpTo = EVersion.ZERO;
+    /** Replaces the log's contents in memory. Keeps the newest of the dups, and none whose request has an entry. */
+    private void rebuild(List<PgLogDup> dups, List<PgLogEntry> all) {
+        entries = new RecordRing<>(PgLogEntry.CODEC, OBJECT_OFFSET);
+        requests = new LoggedRequests(keptDups(dups, all));
+        EVersion before = EVersion.ZERO;
+        for (PgLogEntry entry : all) {
+            requireAfter(before, entry);
+            add(entry, PgLogEntry.CODEC.toBytes(entry));
+            before = entry.version();
+        }
     }
 
-    /**
-     * Stores the whole PG log as two omap values instead of one for each entry and dup. That makes splits cheap: when
-     * pg_num grows, many PGs split together, each with thousands of entries. The caller must also store the whole PG
-     * info, because the newest entry's fast info is removed.
-     */
+    private List<PgLogDup> keptDups(List<PgLogDup> dups, List<PgLogEntry> logged) {
+        Set<ReqId> known = new HashSet<>(List.of(ReqId.NONE));
+        logged.forEach(entry -> known.add(entry.reqId()));
+        List<PgLogDup> newestFirst = new ArrayList<>(dups);
+        newestFirst.sort(Comparator.comparing(PgLogDup::version).reversed());
+        newestFirst.removeIf(dup -> !known.add(dup.reqId()));
+        return newestFirst
+                .subList(0, Math.clamp(limits.get().maxDups, 0, newestFirst.size()))
+                .reversed();
+    }
+
+    /** Stores the whole PG log anew, as one list of entries and one list of dups. */
     public void storeAsLists() {
-        EVersion end = next(head);
-        meta.removeRange(key(EVersion.ZERO), key(end));
-        firstRecord = end;
-        if (entries.isEmpty()) {
-            removeEntryList();
+        meta.removeRange(PAGE_PREFIX, PAGES_END);
+        firstPage = EVersion.ZERO;
+        listedUpTo = size() == 0 ? EVersion.ZERO : entries.version(size() - 1);
+        listedDups = requests.dupCount();
+        storeList(ENTRY_LIST_KEY, size(), entries.encodeList(size()));
+        storeList(DUP_LIST_KEY, listedDups, requests.encodeDups());
+        meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
+    }
+
+    private void storeList(Bytes key, int count, Bytes list) {
+        if (count == 0) {
+            meta.remove(key);
         } else {
-            Encoder out = new Encoder(300 * entries.size());
-            out.list(entries, (entry, o) -> o.put(PgLogEntry.CODEC, entry));
-            meta.put(ENTRY_LIST_KEY, out.toBytes());
-            listedUpTo = entries.getLast().version();
+            meta.put(key, list);
         }
-
-        meta.removeRange(DUP_PREFIX, DUPS_END);
-        detached.clear();
-        meta.put(DUP_LIST_KEY, encodedDups());
-        listedDups = dups.size();
     }
 
-    /**
-     * Converts the stored entry list back to one omap key per entry, so that single entries can be removed or
-     * prepended.
-     */
-    private void unlistEntries() {
-        if (listedUpTo.equals(EVersion.ZERO)) {
-            return;
-        }
-        for (PgLogEntry entry : entries) {
-            if (entry.version().compareTo(listedUpTo) > 0) {
-                break;
-            }
-            meta.put(key(entry.version()), PgLogEntry.CODEC.toBytes(entry));
-        }
-        firstRecord = EVersion.ZERO;
-        removeEntryList();
+    private void rewrite(List<PgLogDup> dups, List<PgLogEntry> all) {
+        rebuild(dups, all);
+        storeAsLists();
     }
 
-    /** Stores each dup outside the dup list under its own omap key, and removes the keys of trimmed entries. */
-    private void detachDups() {
-        int skipped = 0;
-        for (PgLogDup dup : dups.values()) {
-            if (skipped++ >= listedDups && detached.add(dup.reqId())) {
-                meta.put(dupKey(dup), PgLogDup.CODEC.toBytes(dup));
-            }
-        }
-        unlistEntries();
-        meta.removeRange(key(EVersion.ZERO), key(next(tail)));
-        firstRecord = EVersion.ZERO;
-    }
-
-    private static EVersion next(EVersion version) {
-        return new EVersion(version.epoch(), version.version() + 1);
-    }
-
-    /** Returns the oldest entry for an object that is newer than {@code since}, or null if there is none. */
+    /** Returns the oldest entry that has changed an object after {@code since}, or null if there is none. */
     public @Nullable PgLogEntry firstAbout(ObjectId object, EVersion since) {
-        return after(since).stream()
-                .filter(e -> e.object().equals(object) && !e.isError())
-                .findFirst()
-                .orElse(null);
+        int[] oldest = {-1};
+        eachAbout(object, since, at -> oldest[0] = PgLogEntry.isError(entries.encoded(at)) ? oldest[0] : at);
+        return oldest[0] < 0 ? null : entries.get(oldest[0]);
     }
 
     /** Returns the entries newer than {@code since}, oldest first. */
     public List<PgLogEntry> after(EVersion since) {
-        ArrayDeque<PgLogEntry> newer = new ArrayDeque<>();
-        for (Iterator<PgLogEntry> i = entries.descendingIterator(); i.hasNext(); ) {
-            PgLogEntry entry = i.next();
-            if (entry.version().compareTo(since) <= 0) {
-                break;
-            }
-            newer.addFirst(entry);
-        }
-        return List.copyOf(newer);
+        return streamAfter(since).toList();
+    }
+
+    /** Decodes the entries newer than {@code since} as they are needed. The log must not change meanwhile. */
+    public Stream<PgLogEntry> streamAfter(EVersion since) {
+        return entries.stream(entries.firstAfter(since, 0), size());
+    }
+
+    public List<PgLogEntry> entries() {
+        return entries.stream(0, size()).toList();
     }
 
     /**
@@ -431,71 +399,52 @@ public final class PgLog {
      */
     public PgLogSlice copyAfter(EVersion since) {
         EVersion from = newestUpTo(since);
-        return new PgLogSlice(head, from, after(from), head, tail, List.copyOf(dups.values()));
-    }
-
-    /** Returns the newest version in the log that is not above {@code version}, or the tail if there is none. */
-    public EVersion newestUpTo(EVersion version) {
-        for (Iterator<PgLogEntry> i = entries.descendingIterator(); i.hasNext(); ) {
-            EVersion mine = i.next().version();
-            if (mine.compareTo(version) <= 0) {
-                return mine;
-            }
-        }
-        return tail;
+        return new PgLogSlice(head, from, after(from), head, tail, requests.dups());
     }
 
     /** Returns the newest {@code count} entries for a message. Ceph: copy_up_to. */
     public PgLogSlice copyNewest(int count) {
-        List<PgLogEntry> all = List.copyOf(entries);
-        if (all.size() <= count) {
-            return copyAfter(tail);
-        }
-        return copyAfter(all.get(all.size() - count - 1).version());
+        return copyAfter(size() <= count ? tail : entries.version(size() - count - 1));
     }
 
-    public List<PgLogEntry> entries() {
-        return List.copyOf(entries);
+    /** Returns the newest version in the log that is not above {@code version}, or the tail if there is none. */
+    public EVersion newestUpTo(EVersion version) {
+        int count = entries.firstAfter(version, 0);
+        return count == 0 ? tail : entries.version(count - 1);
+    }
+
+    /** Returns the version of the newest entry that is older than {@code version}, or zero if there is none. */
+    public EVersion newestBefore(EVersion version) {
+        int count = entries.firstAfter(version, 0);
+        count -= count > 0 && entries.version(count - 1).equals(version) ? 1 : 0;
+        return count == 0 ? EVersion.ZERO : entries.version(count - 1);
     }
 
     /** Removes the entries newer than {@code to} and returns them, oldest first. */
     List<PgLogEntry> rewind(EVersion to) {
-        if (to.compareTo(listedUpTo) < 0) {
-            detachDups();
-        }
-        ArrayDeque<PgLogEntry> taken = new ArrayDeque<>();
-        while (!entries.isEmpty() && entries.getLast().version().compareTo(to) > 0) {
-            PgLogEntry entry = entries.removeLast();
-            taken.addFirst(entry);
-            meta.remove(key(entry.version()));
+        List<PgLogEntry> taken = after(to);
+        if (to.compareTo(head) < 0) {
+            rewrite(requests.dups(), entries.stream(0, size() - taken.size()).toList());
         }
         head = to;
-        index.reset();
-        return List.copyOf(taken);
+        return taken;
     }
 
     /** Adds older entries before the tail. */
     void prepend(EVersion newTail, List<PgLogEntry> older) {
-        detachDups();
-        for (int i = older.size() - 1; i >= 0; i--) {
-            entries.addFirst(older.get(i));
-            meta.put(key(older.get(i).version()), PgLogEntry.CODEC.toBytes(older.get(i)));
-        }
         tail = newTail;
-        meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
-        index.reset();
+        rewrite(requests.dups(), concat(older, entries()));
     }
 
-    /** Replaces the contents with another log's. */
+    /** Replaces the contents with another log's. Keeps the dups of both. */
     void replace(PgLogSlice other) {
-        detachDups();
-        rewind(EVersion.ZERO);
         tail = other.tail();
-        head = other.tail();
-        meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
-        other.entries().forEach(this::append);
         head = other.head();
-        mergeDups(other.dups());
+        rewrite(concat(requests.dups(), other.dups()), other.entries());
+    }
+
+    private static <T> List<T> concat(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     /** Sets the log's head (last_update), even if the log has no entry with that version. */
@@ -504,37 +453,11 @@ public final class PgLog {
     }
 
     void mergeDups(List<PgLogDup> others) {
-        for (PgLogDup dup : others) {
-            if (!dups.containsKey(dup.reqId()) && index.find(dup.reqId()) == null) {
-                remember(dup);
-            }
-        }
-    }
-
-    private void remember(PgLogDup dup) {
-        int most = limits.get().maxDups;
-        if (dup.reqId().equals(ReqId.NONE) || most <= 0) {
-            return;
-        }
-        dups.put(dup.reqId(), dup);
-        detached.add(dup.reqId());
-        meta.put(dupKey(dup), PgLogDup.CODEC.toBytes(dup));
-        dropOldest(most);
-    }
-
-    private void dropOldest(int most) {
-        int kept = Math.max(0, most);
-        encodedDups = null;
-        for (Iterator<PgLogDup> oldest = dups.values().iterator(); dups.size() > kept; ) {
-            PgLogDup dup = oldest.next();
-            if (listedDups > 0) {
-                if (--listedDups == 0) {
-                    meta.remove(DUP_LIST_KEY);
-                }
-            } else if (detached.remove(dup.reqId())) {
-                meta.remove(dupKey(dup));
-            }
-            oldest.remove();
+        // A log that has all the dups that it may keep has no use for older ones.
+        boolean isFull = dupCount() > 0 && dupCount() >= limits.get().maxDups;
+        EVersion oldest = isFull ? requests.dupVersion(0) : EVersion.ZERO;
+        if (others.stream().anyMatch(dup -> dup.version().compareTo(oldest) >= 0 && !requests.contains(dup.reqId()))) {
+            rewrite(concat(requests.dups(), others), entries());
         }
     }
 
@@ -544,29 +467,15 @@ public final class PgLog {
      * Ceph: split_out_child.
      */
     public void splitInto(PgLog child, Predicate<ObjectId> moves) {
-        List<PgLogEntry> all = List.copyOf(entries);
-        entries.clear();
-        for (PgLogEntry entry : all) {
-            (moves.test(entry.object()) ? child.entries : entries).addLast(entry);
-        }
-        index.reset();
-        child.index.reset();
+        Map<Boolean, List<PgLogEntry>> moved =
+                entries.stream(0, size()).collect(Collectors.partitioningBy(entry -> moves.test(entry.object())));
+        List<PgLogDup> dups = requests.dups();
+        rebuild(dups, moved.getOrDefault(false, List.of()));
+        child.rebuild(dups, moved.getOrDefault(true, List.of()));
         rollbacks.splitInto(child.rollbacks, moves);
         undone.moveTo(child.undone, moves);
         child.head = head;
         child.tail = tail;
-        child.meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
-        child.dups.putAll(dups);
-        child.encodedDups = encodedDups();
-    }
-
-    private Bytes encodedDups() {
-        if (encodedDups == null) {
-            Encoder out = new Encoder(100 * dups.size());
-            encodedDups = out.list(dups.values(), (dup, o) -> o.put(PgLogDup.CODEC, dup))
-                    .toBytes();
-        }
-        return encodedDups;
     }
 
     /**
@@ -575,21 +484,15 @@ public final class PgLog {
      */
     public void mergeFrom(List<PgLog> sources, EVersion lastUpdate) {
         trim(head);
-        List<PgLogDup> all = new ArrayList<>(dups.values());
+        List<PgLogDup> all = new ArrayList<>(requests.dups());
         for (PgLog source : sources) {
             source.trim(source.head);
             source.undone.moveTo(undone, _ -> true);
-            all.addAll(source.dups.values());
+            all.addAll(source.requests.dups());
         }
-        all.sort(Comparator.comparing(PgLogDup::version));
-        dropOldest(0);
-        removeEntryList();
-        meta.removeRange(key(EVersion.ZERO), key(next(tail)));
-        firstRecord = EVersion.ZERO;
-        all.forEach(this::remember);
         head = lastUpdate;
         tail = lastUpdate;
-        meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
+        rewrite(all, List.of());
     }
 
     /**
@@ -599,94 +502,69 @@ public final class PgLog {
      * @return the fast info of the newest write; null if the stored PG info is up to date
      */
     public @Nullable PgFastInfo load(ObjectStore store, EVersion lastUpdate, MissingSet missing) {
-        List<PgLogDup> own = new ArrayList<>();
-        Bytes encodedTail = store.omapValues(meta.collection(), meta.object(), List.of(TAIL_KEY))
-                .get(TAIL_KEY);
-        EVersion storedTail = encodedTail == null ? EVersion.ZERO : EVersion.CODEC.fromBytes(encodedTail);
-        PgFastInfo newest = null;
+        Map<Bytes, Bytes> first = store.omapValues(meta.collection(), meta.object(), List.of(TAIL_KEY, DUP_LIST_KEY));
+        Bytes storedTail = first.get(TAIL_KEY);
+        Bytes dups = first.get(DUP_LIST_KEY);
+        tail = storedTail == null ? EVersion.ZERO : EVersion.CODEC.fromBytes(storedTail);
+        requests = new LoggedRequests(dups == null ? List.of() : new Decoder(dups).list(PgLogDup.CODEC::decode));
+        listedDups = requests.dupCount();
         head = lastUpdate; // the newest entry may be older, if a split moved later ones to another PG
-        Bytes after = null;
-        for (SortedMap<Bytes, Bytes> page = page(store, null); !page.isEmpty(); page = page(store, after)) {
-            for (Map.Entry<Bytes, Bytes> pair : page.entrySet()) {
+        PgFastInfo newest = null;
+        for (SortedMap<Bytes, Bytes> some = read(store, null); !some.isEmpty(); some = read(store, some.lastKey())) {
+            for (Map.Entry<Bytes, Bytes> pair : some.entrySet()) {
                 Bytes key = pair.getKey();
                 Bytes value = pair.getValue();
-                if (key.startsWith(DUP_PREFIX)) {
-                    own.add(PgLogDup.CODEC.fromBytes(value));
-                } else if (key.startsWith(EcRollbackRecords.PREFIX)) {
+                if (key.startsWith(EcRollbackRecords.PREFIX)) {
                     rollbacks.load(key, value);
                 } else if (key.equals(EcRollbackRecords.SETTLED_KEY)) {
                     rollbacks.loadSettled(value);
                 } else if (key.startsWith(UndoneWrites.PREFIX)) {
                     undone.load(key, value);
                 } else if (key.equals(ENTRY_LIST_KEY)) {
-                    new Decoder(value).list(in -> in.get(PgLogEntry.CODEC)).forEach(entry -> {
-                        entries.addLast(entry);
-                        index.appended(entry);
-                        listedUpTo = entry.version();
-                    });
-                } else if (key.equals(DUP_LIST_KEY)) {
-                    new Decoder(value).list(in -> in.get(PgLogDup.CODEC)).forEach(dup -> dups.put(dup.reqId(), dup));
-                    listedDups = dups.size();
-                } else if (!key.isEmpty() && key.get(0) >= '0' && key.get(0) <= '9') {
-                    EncodedLogEntry record = EncodedLogEntry.decode(value);
-                    boolean isTrimmed = record.entry().version().compareTo(storedTail) <= 0;
-                    entries.addLast(isTrimmed ? shortened(record.entry()) : record.entry());
-                    index.appended(entries.getLast());
-                    if (record.entry().version().compareTo(head) > 0) {
-                        head = record.entry().version();
-                        newest = record.info();
+                    listedUpTo = loadEntries(new Decoder(value).skip(Integer.BYTES));
+                } else if (key.startsWith(PAGE_PREFIX)) {
+                    LogPage page = LogPage.decode(value);
+                    EVersion last = loadEntries(new Decoder(page.entries()));
+                    if (last.compareTo(head) > 0) {
+                        head = last;
+                        newest = page.summary().isEmpty() ? null : PgFastInfo.CODEC.fromBytes(page.summary());
                     }
                 }
             }
-            missing.load(page);
-            after = page.lastKey();
+            missing.load(some);
         }
-        retire(storedTail);
-        tail = storedTail;
-        restoreOrder(own);
+        retire();
         return newest;
     }
 
-    /** Adds the dups that were loaded from their own omap keys, and sorts all dups outside the dup list by version. */
-    private void restoreOrder(List<PgLogDup> own) {
-        List<PgLogDup> all = new ArrayList<>(dups.values());
-        List<PgLogDup> later = new ArrayList<>(all.subList(listedDups, all.size()));
-        for (PgLogDup dup : own) {
-            if (!dups.containsKey(dup.reqId())) {
-                detached.add(dup.reqId());
-                later.add(dup);
-            }
+    /** Adds stored entries, and returns the version of the last one. */
+    private EVersion loadEntries(Decoder in) {
+        EVersion last = EVersion.ZERO;
+        while (in.hasRemaining()) {
+            Bytes encoded = in.structBytes();
+            PgLogEntry entry = PgLogEntry.CODEC.fromBytes(encoded);
+            last = entry.version();
+            boolean isLongAndTrimmed = last.compareTo(tail) <= 0 && encoded.size() > ORDINARY_ENTRY_BYTES;
+            add(entry, isLongAndTrimmed ? PgLogEntry.CODEC.toBytes(shortened(entry)) : encoded);
         }
-        later.sort(Comparator.comparing(PgLogDup::version));
-        all.subList(listedDups, all.size()).forEach(dup -> dups.remove(dup.reqId()));
-        later.forEach(dup -> dups.put(dup.reqId(), dup));
-        if (listedDups > 0 || !listedUpTo.equals(EVersion.ZERO)) { // some of these had been dropped before
-            dropOldest(limits.get().maxDups);
-        }
+        return last;
     }
 
-    private SortedMap<Bytes, Bytes> page(ObjectStore store, @Nullable Bytes after) {
+    /** Returns a trimmed entry without the large parts that only occupy memory until the whole log is loaded. */
+    private static PgLogEntry shortened(PgLogEntry entry) {
+        return entry.isClone() ? entry.withSnaps(List.of()) : entry.withResults(entry.returnCode(), List.of());
+    }
+
+    private SortedMap<Bytes, Bytes> read(ObjectStore store, @Nullable Bytes after) {
         return store.omap(meta.collection(), meta.object(), after, LOAD_BATCH_SIZE, LOAD_BYTES_MAX);
     }
 
-    /** Returns a dup's omap key. It includes the request id, because merged PGs have versions in common. */
-    private static Bytes dupKey(PgLogDup dup) {
-        return Bytes.of("dup_" + key(dup.version()).utf8() + "_" + dup.reqId());
-    }
-
-    /** Returns a version as fixed digits, so that keys sort as versions do. Ceph: eversion_t::get_key_name. */
+    /** Returns the omap key of the page that ends with a version. The keys sort as the versions do. */
     public static Bytes key(EVersion version) {
-        byte[] key = new byte[31];
-        digits(Integer.toUnsignedLong(version.epoch()), key, 9, 10);
-        key[10] = '.';
-        digits(version.version(), key, 30, 20);
-        return Bytes.wrap(key);
-    }
-
-    private static void digits(long value, byte[] out, int last, int count) {
-        long v = value;
-        for (int i = 0; i < count; i++, v /= 10) {
-            out[last - i] = (byte) ('0' + v % 10);
-        }
+        return Bytes.wrap(ByteBuffer.allocate(1 + Integer.BYTES + Long.BYTES)
+                .put(PAGE_PREFIX.get(0))
+                .putInt(version.epoch())
+                .putLong(version.version())
+                .array());
     }
 }

@@ -19,6 +19,7 @@ public final class PgMetaObject {
     private final ObjectId object;
     private final int shard;
     private final TreeMap<Bytes, Bytes> sets = new TreeMap<>();
+    private final List<ObjectChange.LogAppend> pages = new ArrayList<>(1);
     private final List<Bytes> removals = new ArrayList<>();
     private final List<ObjectChange> removedRanges = new ArrayList<>(0);
 
@@ -49,6 +50,11 @@ public final class PgMetaObject {
         sets.put(key, value);
     }
 
+    /** Adds a page of the log; see {@link ObjectChange.LogAppend}. */
+    void append(Bytes key, Bytes page) {
+        pages.add(new ObjectChange.LogAppend(object, key, page));
+    }
+
     public void remove(Bytes key) {
         sets.remove(key);
         removals.add(key);
@@ -57,6 +63,7 @@ public final class PgMetaObject {
     /** Removes the keys from {@code first} (inclusive) to {@code last} (exclusive). */
     void removeRange(Bytes first, Bytes last) {
         sets.subMap(first, last).clear();
+        pages.removeIf(page -> page.key().compareTo(first) >= 0 && page.key().compareTo(last) < 0);
         removedRanges.add(new ObjectChange.OmapRemoveRange(object, first, last));
     }
 
@@ -69,6 +76,10 @@ public final class PgMetaObject {
         if (!removals.isEmpty()) {
             transaction.add(collection, new ObjectChange.OmapRemove(object, List.copyOf(removals)));
             removals.clear();
+        }
+        if (!pages.isEmpty()) {
+            transaction.addAll(collection, pages);
+            pages.clear();
         }
         if (!sets.isEmpty()) {
             transaction.add(collection, new ObjectChange.OmapSet(object, sets));

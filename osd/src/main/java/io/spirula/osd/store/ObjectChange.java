@@ -5,7 +5,6 @@ import io.spirula.common.types.ObjectId;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * A change of one object. It does not name the object's collection, so a primary, its replicas and their stores can use
@@ -48,9 +47,18 @@ public sealed interface ObjectChange {
     /** Removes the object with its data, attributes and omap. Does nothing if the object does not exist. */
     record Remove(ObjectId object) implements ObjectChange {}
 
-    record SetAttributes(ObjectId object, SortedMap<Bytes, Bytes> attributes) implements ObjectChange {
+    record SetAttributes(ObjectId object, EncodedAttributes encoded) implements ObjectChange {
+        public SetAttributes(ObjectId object, SortedMap<Bytes, Bytes> attributes) {
+            this(object, EncodedAttributes.of(attributes));
+        }
+
         public SetAttributes(ObjectId object, Bytes name, Bytes value) {
-            this(object, new TreeMap<>(Map.of(name, value)));
+            this(object, new EncodedAttributes(OmapPairs.of(Map.of(name, value)).encoded()));
+        }
+
+        /** Decodes the attributes. */
+        public SortedMap<Bytes, Bytes> attributes() {
+            return encoded.toMap();
         }
     }
 
@@ -82,6 +90,13 @@ public sealed interface ObjectChange {
             this(object, OmapPairs.of(pairs));
         }
     }
+
+    /**
+     * Adds a {@link LogPage} to the omap of a pgmeta object. The store may later join consecutive pages into one, which
+     * has the key of the last. So {@code key} must sort after the keys of all pages, and pages may only be removed by
+     * ranges that begin before all of them. OSDs do not send this change to each other.
+     */
+    record LogAppend(ObjectId object, Bytes key, Bytes page) implements ObjectChange {}
 
     record OmapRemove(ObjectId object, List<Bytes> keys) implements ObjectChange {}
 

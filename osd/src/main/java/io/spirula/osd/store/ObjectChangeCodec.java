@@ -7,8 +7,6 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.ObjectId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The encoding of objects' changes, in messages between OSDs and in records for rollback. It has two parts: the
@@ -37,9 +35,13 @@ public final class ObjectChangeCodec {
 
     private ObjectChangeCodec() {}
 
-    /** Writes the changes to {@code out}, and returns the written data. */
-    public static Bytes encode(List<ObjectChange> changes, Encoder out) {
-        Writer writer = new Writer(out);
+    /**
+     * Writes the changes to {@code out}, and returns the written data.
+     *
+     * @param known an object that the reader knows, which is not encoded if the first change names it
+     */
+    public static Bytes encode(List<ObjectChange> changes, ObjectId known, Encoder out) {
+        Writer writer = new Writer(out, known);
         out.u32(changes.size());
         changes.forEach(writer::write);
         return Bytes.concat(writer.data);
@@ -50,8 +52,8 @@ public final class ObjectChangeCodec {
      *
      * @throws MalformedInput if the encoding is invalid
      */
-    public static List<ObjectChange> decode(Decoder in, Bytes data) {
-        Reader reader = new Reader(in, data);
+    public static List<ObjectChange> decode(Decoder in, ObjectId known, Bytes data) {
+        Reader reader = new Reader(in, known, data);
         int count = in.count(1);
         List<ObjectChange> changes = new ArrayList<>(Math.min(count, 64));
         for (int i = 0; i < count; i++) {
@@ -63,9 +65,10 @@ public final class ObjectChangeCodec {
     private static final class Writer {
         private final Encoder out;
         private final List<Bytes> data = new ArrayList<>(1);
-        private ObjectId last = ObjectId.MIN;
+        private ObjectId last;
 
-        Writer(Encoder out) {
+        Writer(Encoder out, ObjectId known) {
+            last = known;
             this.out = out;
         }
 
@@ -85,12 +88,13 @@ public final class ObjectChangeCodec {
                 case ObjectChange.Truncate o -> head(TRUNCATE, o).u64(o.size());
                 case ObjectChange.Remove o -> head(REMOVE, o);
                 case ObjectChange.SetAttributes o ->
-                    head(SET_ATTRIBUTES, o).map(o.attributes(), (k, e) -> e.bytes(k), (v, e) -> e.bytes(v));
+                    head(SET_ATTRIBUTES, o).raw(o.encoded().encoded());
                 case ObjectChange.RemoveAttribute o -> head(REMOVE_ATTRIBUTE, o).bytes(o.name());
                 case ObjectChange.RemoveAttributes o -> head(REMOVE_ATTRIBUTES, o);
                 case ObjectChange.Clone o -> head(CLONE, o).put(ObjectId.CODEC, o.target());
                 case ObjectChange.Rename o -> head(RENAME, o).put(ObjectId.CODEC, o.target());
                 case ObjectChange.OmapSet o -> head(OMAP_SET, o).raw(o.pairs().encoded());
+                case ObjectChange.LogAppend _ -> throw new IllegalArgumentException("each OSD appends to its own log");
                 case ObjectChange.OmapRemove o -> head(OMAP_REMOVE, o).list(o.keys(), (k, e) -> e.bytes(k));
                 case ObjectChange.OmapRemoveRange o ->
                     head(OMAP_REMOVE_RANGE, o).bytes(o.first()).bytes(o.last());
@@ -113,9 +117,10 @@ public final class ObjectChangeCodec {
         private final Decoder in;
         private final Bytes data;
         private int dataAt;
-        private ObjectId last = ObjectId.MIN;
+        private ObjectId last;
 
-        Reader(Decoder in, Bytes data) {
+        Reader(Decoder in, ObjectId known, Bytes data) {
+            last = known;
             this.in = in;
             this.data = data;
         }
@@ -134,7 +139,9 @@ public final class ObjectChangeCodec {
                 case ZERO -> new ObjectChange.Zero(object, in.u64(), in.u64());
                 case TRUNCATE -> new ObjectChange.Truncate(object, in.u64());
                 case REMOVE -> new ObjectChange.Remove(object);
-                case SET_ATTRIBUTES -> new ObjectChange.SetAttributes(object, pairs());
+                case SET_ATTRIBUTES ->
+                    new ObjectChange.SetAttributes(
+                            object, EncodedAttributes.decode(in).compact());
                 case REMOVE_ATTRIBUTE -> new ObjectChange.RemoveAttribute(object, in.name());
                 case REMOVE_ATTRIBUTES -> new ObjectChange.RemoveAttributes(object);
                 case CLONE -> new ObjectChange.Clone(object, in.get(ObjectId.CODEC));
@@ -146,14 +153,6 @@ public final class ObjectChangeCodec {
                 case OMAP_SET_HEADER -> new ObjectChange.OmapSetHeader(object, in.name());
                 default -> throw new MalformedInput("no change of a transaction has the code " + code);
             };
-        }
-
-        private SortedMap<Bytes, Bytes> pairs() {
-            SortedMap<Bytes, Bytes> pairs = new TreeMap<>();
-            for (int left = in.count(8); left > 0; left--) {
-                pairs.put(in.name(), in.name());
-            }
-            return pairs;
         }
 
         private Bytes nextData() {

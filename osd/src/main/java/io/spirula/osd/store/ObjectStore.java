@@ -48,6 +48,9 @@ public interface ObjectStore extends AutoCloseable {
     /** The largest size of an object in bytes. Ceph: BlueStore's OBJECT_MAX_SIZE. */
     long MAX_OBJECT_BYTES = 4L << 30;
 
+    /** The approximate heap size in bytes of a decoded key-value pair, without its key and value. */
+    long PAIR_BYTES = 128;
+
     /**
      * Applies {@code transaction}, and runs {@code committed} once it is durable. Data in {@linkplain PooledBuffer
      * pooled buffers} is not used after that, unless the store has retained or copied it.
@@ -148,7 +151,7 @@ public interface ObjectStore extends AutoCloseable {
     static long weight(Map<Bytes, Bytes> pairs) {
         long bytes = 0;
         for (Map.Entry<Bytes, Bytes> pair : pairs.entrySet()) {
-            bytes += 128L + pair.getKey().size() + pair.getValue().size();
+            bytes += PAIR_BYTES + pair.getKey().size() + pair.getValue().size();
         }
         return bytes;
     }

@@ -9,7 +9,6 @@ import io.spirula.common.message.pg.OsdPgLog;
 import io.spirula.common.message.pg.OsdPgNotify2;
 import io.spirula.common.message.pg.OsdPgQuery2;
 import io.spirula.common.pg.CleanRegions;
-import io.spirula.common.pg.LastPgStatsReport;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
@@ -521,7 +520,7 @@ final class SimulatedOsd {
         long userVersion = Math.max(info.lastUserVersion(), entry.userVersion());
         return EncodedLogEntry.of(
                 entry,
-                new PgFastInfo(userVersion, PgObjectStatSum.of(info.stats()), LastPgStatsReport.of(info.stats())));
+                new PgFastInfo(userVersion, PgObjectStatSum.of(info.stats()), PgFastInfo.encodeReport(info.stats())));
     }
 
     private void acknowledge(PgShard from, EVersion version) {

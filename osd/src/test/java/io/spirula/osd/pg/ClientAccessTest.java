@@ -429,7 +429,7 @@ class ClientAccessTest {
             if (message instanceof OsdRepOp write) {
                 Decoder in = new Decoder(write.logEntries());
                 in.list(Decoder::bytes);
-                for (ObjectChange change : ObjectChangeCodec.decode(in, write.transaction())) {
+                for (ObjectChange change : ObjectChangeCodec.decode(in, object, write.transaction())) {
                     if (change instanceof ObjectChange.SetAllocHint hint) {
                         sent.add(hint.flags());
                     }

@@ -199,7 +199,7 @@ class PgLogTest {
         PgLog.LoggedResult again = new PgLog.LoggedResult(v(2, 5), 1005, 0, List.of());
         assertThat(log.resultOf(request(2))).isEqualTo(again);
         log.trim(v(1, 2));
-        assertThat(log.dupCount()).isEqualTo(1);
+        assertThat(log.copyAfter(log.tail()).dups()).hasSize(1);
         assertThat(log.resultOf(request(2))).isEqualTo(again);
         log.trim(v(2, 5));
         assertThat(log.resultOf(request(2))).isEqualTo(again);

@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  * differently.
  */
 final class PgExportFile {
-    private static final Bytes MAGIC = Bytes.of("spirula-pg-export 1\n");
+    private static final Bytes MAGIC = Bytes.of("spirula-pg-export 2\n");
 
     /** The size limit of a section. It exceeds a batch of changes plus the largest value that a client can store. */
     private static final int MAX_SECTION_BYTES = 256 << 20;
@@ -67,7 +67,7 @@ final class PgExportFile {
                         .bytes(s.map());
             case ObjectChanges s -> {
                 Encoder changes = new Encoder();
-                Bytes data = ObjectChangeCodec.encode(s.changes(), changes);
+                Bytes data = ObjectChangeCodec.encode(s.changes(), ObjectId.MIN, changes);
                 out.u8(CHANGES).bytes(changes.toBytes()).bytes(data);
             }
             case SkippedDamagedObject s ->
@@ -80,7 +80,8 @@ final class PgExportFile {
     private static Section decode(Decoder in) {
         return switch (in.u8()) {
             case BEGIN -> new Begin(in.get(Uuid.CODEC), in.get(ShardPgId.CODEC), in.i32(), in.i32(), in.bytes());
-            case CHANGES -> new ObjectChanges(ObjectChangeCodec.decode(new Decoder(in.bytes()), in.bytes()));
+            case CHANGES ->
+                new ObjectChanges(ObjectChangeCodec.decode(new Decoder(in.bytes()), ObjectId.MIN, in.bytes()));
             case MISSING -> new SkippedDamagedObject(in.get(ObjectId.CODEC), in.get(EVersion.CODEC));
             case END -> new End();
             default -> throw new MalformedInput("the export has a section of an unknown type");

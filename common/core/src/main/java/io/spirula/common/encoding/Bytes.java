@@ -27,7 +27,7 @@ public final class Bytes implements Comparable<Bytes> {
     public static final int CRC_BLOCK_BYTES = 4096;
 
     /** The size in bytes up to which recomputing a CRC32C is cheaper than caching it. */
-    private static final int SHORT = 16384;
+    private static final int SHORT = CRC_BLOCK_BYTES - 1;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
@@ -163,6 +163,11 @@ public final class Bytes implements Comparable<Bytes> {
         return slice;
     }
 
+    /** Returns whether the bytes are in one array, rather than in a {@link PooledBuffer} or in several parts. */
+    public boolean isOnHeap() {
+        return array != null;
+    }
+
     /** Returns the same bytes backed directly by a heap array, which is cheaper if many small slices are taken. */
     Bytes onHeap() {
         if (array != null) {
@@ -236,11 +241,19 @@ public final class Bytes implements Comparable<Bytes> {
     public int[] sums() {
         int[] known = sums;
         if (known == null) {
-            known = ScatteredBytes.sums(this);
+            known = array == null ? ScatteredBytes.sums(this) : sumsOf(array);
             VarHandle.releaseFence(); // a thread that sees the array sees its elements
             sums = known;
         }
         return known;
+    }
+
+    private int[] sumsOf(byte[] source) {
+        int[] all = new int[Math.ceilDiv(size, CRC_BLOCK_BYTES)];
+        for (int i = 0, at = 0; i < all.length; i++, at += CRC_BLOCK_BYTES) {
+            all[i] = Crc32c.of(-1, source, offset + at, Math.min(CRC_BLOCK_BYTES, size - at));
+        }
+        return all;
     }
 
     /**

@@ -151,7 +151,7 @@ public final class CleanRegions {
             }
         }
         CleanRegions decoded = new CleanRegions(bounds, in.bool(), in.bool());
-        // An OSD has some 100,000 log entries in memory, so they share the usual values.
+        // A missing set may have a million items, so they share the usual values.
         return decoded.equals(DIRTY) ? DIRTY : decoded.equals(CLEAN) ? CLEAN : decoded;
     }
 

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import java.time.Instant;
+import java.util.Objects;
 
 /**
  * The parts of a placement group's last statistics report that the next report depends on. PG infos and replicated
@@ -21,6 +22,14 @@ public record LastPgStatsReport(long sequence, int epoch, long state, PgStats.St
 
     public static LastPgStatsReport of(PgStats stats) {
         return new LastPgStatsReport(stats.reportedSequence(), stats.reportedEpoch(), stats.state(), stats.stamps());
+    }
+
+    /** Returns whether this is the last report of a PG with these statistics. */
+    public boolean isOf(PgStats stats) {
+        return sequence == stats.reportedSequence()
+                && epoch == stats.reportedEpoch()
+                && state == stats.state()
+                && Objects.equals(stamps, stats.stamps());
     }
 
     public PgStats into(PgStats stats) {

@@ -49,6 +49,8 @@ public record PgLogEntry(
         CLEAN(9, "clean"),
         ERROR(10, "error");
 
+        private static final Op[] ALL = values();
+
         private final int code;
         private final String label;
 
@@ -61,7 +63,7 @@ public record PgLogEntry(
             if (code < 1 || code > 10) {
                 throw new MalformedInput("no log entry of kind " + code);
             }
-            return values()[code - 1];
+            return ALL[code - 1];
         }
 
         @Override
@@ -211,6 +213,11 @@ public record PgLogEntry(
         return op == Op.ERROR;
     }
 
+    /** Returns whether an encoded entry {@linkplain #isError is that of an error}, without decoding it. */
+    public static boolean isError(Bytes encoded) {
+        return new Decoder(encoded).skip(6).i32() == Op.ERROR.code;
+    }
+
     public boolean isClone() {
         return op == Op.CLONE;
     }
@@ -261,8 +268,6 @@ public record PgLogEntry(
             extra = ExtraReqId.decodeReturnCodes(extra, in);
         }
         CleanRegions clean = structVersion >= 13 ? in.get(CleanRegions.CODEC) : CleanRegions.DIRTY;
-        // An OSD has some 100,000 entries in memory, so they share the usual values.
-        prior = prior.equals(EVersion.ZERO) ? EVersion.ZERO : prior;
         List<OpReturn> returns = List.of();
         if (structVersion >= 14) {
             returnCode = op == Op.ERROR ? returnCode : in.i32();

@@ -106,6 +106,11 @@ record BlockExtent(
                 && Arrays.equals(sums, other.sums);
     }
 
+    /** Returns the length of the encoding, which ends with the checksums. */
+    int encodedBytes() {
+        return 3 + Long.BYTES + (isCompressed() ? Short.BYTES : 0) + Integer.BYTES * sums.length;
+    }
+
     void encode(Encoder out) {
         out.u8(first % ExtentMapShard.BLOCKS).u8(blocks).u64(address).u8(algorithm == null ? 0 : algorithm.code);
         if (isCompressed()) {

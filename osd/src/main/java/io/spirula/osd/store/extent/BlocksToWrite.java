@@ -65,9 +65,9 @@ record BlocksToWrite(int first, int end, List<Bytes> parts) {
      * larger message in memory.
      */
     Bytes detached() {
-        ByteBuffer only = parts.size() == 1 ? PooledBuffer.view(parts.getFirst()) : null;
-        if (only != null && only.hasArray() && only.array().length <= 4L * only.remaining()) {
-            return Bytes.wrap(only.array(), only.arrayOffset(), only.remaining());
+        Bytes only = parts.getFirst();
+        if (parts.size() == 1 && only.isOnHeap() && only.backingArray().length <= 4L * only.size()) {
+            return only;
         }
         ByteBuffer all = ByteBuffer.allocate(count() * BLOCK);
         parts.forEach(part -> all.put(PooledBuffer.view(part)));

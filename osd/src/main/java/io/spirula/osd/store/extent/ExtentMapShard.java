@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One shard of an object's extent map: the extents of 256 KiB, with their checksums, in ascending order. Blocks without
- * an extent read as zeros. A small write stores only the shard that it changes, which has about 300 bytes. Immutable.
- * Ceph: a shard of BlueStore's ExtentMap.
+ * an extent read as zeros. A shard has about 300 bytes. Immutable. Ceph: a shard of BlueStore's ExtentMap.
+ *
+ * @param isDecoded whether the shard was read from the database, rather than made by a transaction
  */
-record ExtentMapShard(List<BlockExtent> extents) {
+record ExtentMapShard(List<BlockExtent> extents, boolean isDecoded) {
     /** The number of object blocks that one shard of the extent map covers. */
     static final int BLOCKS = 64;
 
@@ -47,6 +48,10 @@ record ExtentMapShard(List<BlockExtent> extents) {
         public String toString() {
             return "shard " + index + " of the extents of stored object " + Long.toHexString(number);
         }
+    }
+
+    ExtentMapShard(List<BlockExtent> extents) {
+        this(extents, false);
     }
 
     boolean isEmpty() {
@@ -101,16 +106,36 @@ record ExtentMapShard(List<BlockExtent> extents) {
 
     /** Returns a copy of this extent map shard with a new checksum for one block of an uncompressed extent. */
     ExtentMapShard withSum(int block, int sum) {
-        List<BlockExtent> all = new ArrayList<>(extents);
-        all.replaceAll(extent -> {
-            if (block < extent.first() || block >= extent.end()) {
-                return extent;
+        BlockExtent[] all = extents.toArray(new BlockExtent[0]);
+        for (int i = 0; i < all.length; i++) {
+            if (all[i].first() <= block && block < all[i].end()) {
+                int[] sums = all[i].sums().clone();
+                sums[block - all[i].first()] = sum;
+                all[i] = BlockExtent.plain(all[i].first(), all[i].address(), sums);
             }
-            int[] sums = extent.sums().clone();
-            sums[block - extent.first()] = sum;
-            return BlockExtent.plain(extent.first(), extent.address(), sums);
-        });
-        return new ExtentMapShard(all);
+        }
+        return new ExtentMapShard(List.of(all));
+    }
+
+    /**
+     * Returns the {@linkplain ChecksummedValues#patched patch} that gives an encoded shard with the same extents the
+     * checksums of some blocks of this one.
+     *
+     * @param blocks a bit for each block of the shard; only those of uncompressed extents may be set
+     */
+    Bytes patch(long blocks) {
+        Encoder out = new Encoder(ChecksummedValues.PATCH_BYTES * Long.bitCount(blocks));
+        long left = blocks;
+        int end = 1;
+        for (BlockExtent extent : extents) {
+            end += extent.encodedBytes();
+            int first = extent.first() % BLOCKS;
+            for (; Long.numberOfTrailingZeros(left) < first + extent.blocks(); left &= left - 1) {
+                int index = Long.numberOfTrailingZeros(left) - first;
+                out.u16(end - Integer.BYTES * (extent.blocks() - index)).u32(extent.sums()[index]);
+            }
+        }
+        return out.toBytes();
     }
 
     /** Returns the approximate heap size in bytes, including the overhead of a cache entry. */
@@ -134,7 +159,7 @@ record ExtentMapShard(List<BlockExtent> extents) {
     static ExtentMapShard decode(Decoder in, int index) {
         BlockExtent[] extents = new BlockExtent[in.u8()];
         Arrays.setAll(extents, _ -> BlockExtent.decode(in, index));
-        return new ExtentMapShard(Arrays.asList(extents));
+        return new ExtentMapShard(Arrays.asList(extents), true);
     }
 
     /**

@@ -455,13 +455,13 @@ public final class ExtentStore implements ObjectStore {
     @Override
     public @Nullable Bytes attribute(CollectionId collection, ObjectId object, Bytes name) {
         Onode onode = find(collection, object);
-        return onode == null ? null : onode.attributes.get(name);
+        return onode == null ? null : onode.attribute(name);
     }
 
     @Override
     public SortedMap<Bytes, Bytes> attributes(CollectionId collection, ObjectId object) {
         Onode onode = find(collection, object);
-        return onode == null ? Collections.emptySortedMap() : new TreeMap<>(onode.attributes);
+        return onode == null ? Collections.emptySortedMap() : onode.attributes().toMap();
     }
 
     @Override

@@ -68,7 +68,7 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
         if (old == null || !old.isPlain() || onode.isCloned && changes.space.count(old.addressOf(block)) > 1) {
             return false;
         }
-        changes.shard(onode, block / SHARD, shard.withSum(block, changes.defer(old.addressOf(block), one)));
+        changes.replaceChecksum(onode, shard, block, changes.defer(old.addressOf(block), one));
         return true;
     }
 

@@ -5,7 +5,6 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.ObjectId;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * Encodes objects to database keys that sort in Ceph's object order. A key has the shard and the pool (each with its
@@ -34,19 +33,21 @@ public final class ObjectKeyCodec {
 
     public static byte[] key(int shard, ObjectId object) {
         Bytes effective = object.effectiveKey();
-        int names = object.namespace().size() + effective.size() + object.name().size();
-        byte[] out = new byte[HEAD + 2 * names + 2 * 3 + 1 + 8 + 1];
+        int order = object.name().compareTo(effective);
+        int names = escapedSize(object.namespace())
+                + escapedSize(effective)
+                + (order == 0 ? 0 : escapedSize(object.name()));
+        byte[] out = new byte[HEAD + names + 1 + 8 + 1];
         ByteBuffer head = ByteBuffer.wrap(out);
         head.put((byte) (shard ^ 0x80)).putLong(object.pool() ^ Long.MIN_VALUE).putInt(Integer.reverse(object.hash()));
         int at = escape(object.namespace(), out, HEAD);
         at = escape(effective, out, at);
-        int order = object.name().compareTo(effective);
         out[at++] = (byte) (order < 0 ? '<' : order == 0 ? '=' : '>');
         if (order != 0) {
             at = escape(object.name(), out, at);
         }
-        ByteBuffer.wrap(out, at, 9).putLong(object.snap()).put(NO_GENERATION);
-        return Arrays.copyOf(out, at + 9);
+        head.position(at).putLong(object.snap()).put(NO_GENERATION);
+        return out;
     }
 
     static int shard(byte[] key) {
@@ -80,6 +81,14 @@ public final class ObjectKeyCodec {
         boolean same = in.get() == '=';
         Bytes name = same ? effective : unescape(in);
         return new ObjectId(pool, namespace, same ? Bytes.EMPTY : effective, name, in.getLong(), hash, false);
+    }
+
+    private static int escapedSize(Bytes name) {
+        int size = name.size() + 2;
+        for (int i = 0; i < name.size(); i++) {
+            size += name.get(i) == 0 ? 1 : 0;
+        }
+        return size;
     }
 
     private static int escape(Bytes name, byte[] out, int start) {

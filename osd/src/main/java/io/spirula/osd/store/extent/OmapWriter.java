@@ -99,9 +99,24 @@ public final class OmapWriter {
         return PackedOmapDescriptor.key(onode.number, key);
     }
 
-    void set(OnodeKey ref, OmapPairs pairs) {
+    /** Returns the onode of an omap that gets pairs. It may be changed only if it has no omap yet. */
+    private Onode owner(OnodeKey ref) {
         Onode known = records.findOnode(ref);
-        Onode onode = known != null && known.hasOmap ? known : records.getOrCreate(ref);
+        return known != null && known.hasOmap ? known : records.getOrCreate(ref);
+    }
+
+    void append(OnodeKey ref, Bytes key, Bytes page) {
+        if (family(ref.object()) != ColumnFamily.PGLOG || cloned.containsKey(ref.object())) {
+            throw new IllegalArgumentException(ref.object() + " is not a pgmeta object, or is being cloned");
+        }
+        Onode onode = owner(ref);
+        onode.hasOmap = true;
+        changed(ref.object(), onode.number);
+        batch.append(ColumnFamily.PGLOG, onode.number, key, page);
+    }
+
+    void set(OnodeKey ref, OmapPairs pairs) {
+        Onode onode = owner(ref);
         onode.hasOmap |= !pairs.isEmpty();
         if (cloned.containsKey(ref.object())) {
             pairs.forEach(omapNow(onode, ref.object())::put);

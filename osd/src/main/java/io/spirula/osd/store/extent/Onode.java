@@ -5,10 +5,12 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.IntervalSet;
-import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.EncodedAttributes;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.kv.ChecksummedValues;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -59,15 +61,18 @@ public final class Onode {
     private static final int MAX_HOLES = 64;
 
     /**
-     * The maximum size in bytes of an encoded onode whose attributes are decoded as slices, not copies. A slice keeps
-     * the whole encoding in memory.
+     * The maximum size in bytes of an encoded onode whose data and omap header are decoded as slices, not copies. A
+     * slice keeps the whole encoding in memory.
      */
     private static final int SLICED_BYTES_MAX = 4096;
 
     private static final BitSet NO_SHARDS = new BitSet(0);
 
     public final long number;
-    public final TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
+    private EncodedAttributes attributes = EncodedAttributes.EMPTY;
+    /** The attributes while a transaction changes some of them, so that they are encoded only once; or null. */
+    private @Nullable TreeMap<Bytes, Bytes> editedAttributes;
+
     long size;
     public boolean hasOmap;
 
@@ -133,6 +138,35 @@ public final class Onode {
         return hasOmap ? numbers().toArray() : new long[0];
     }
 
+    public EncodedAttributes attributes() {
+        if (editedAttributes != null) {
+            attributes = EncodedAttributes.of(editedAttributes);
+            editedAttributes = null;
+        }
+        return attributes;
+    }
+
+    /** Returns the value of an attribute, or null if there is none. */
+    public @Nullable Bytes attribute(Bytes name) {
+        return editedAttributes != null ? editedAttributes.get(name) : attributes.get(name);
+    }
+
+    void setAttributes(EncodedAttributes some) {
+        if (editedAttributes == null && some.hasAllNamesOf(attributes)) {
+            attributes = some;
+        } else {
+            editAttributes().putAll(some.toMap());
+        }
+    }
+
+    /** Returns the attributes as a map that the caller may change until it calls another method. */
+    Map<Bytes, Bytes> editAttributes() {
+        if (editedAttributes == null) {
+            editedAttributes = attributes.toMap();
+        }
+        return editedAttributes;
+    }
+
     boolean hasShardKeys() {
         return !shards.isEmpty();
     }
@@ -188,13 +222,13 @@ public final class Onode {
 
     /** Returns whether the object has an omap and nothing else. */
     boolean isOmapOnly() {
-        return hasOmap && size == 0 && attributes.isEmpty() && omapHeader.isEmpty();
+        return hasOmap && size == 0 && attributes().size() == 0 && omapHeader.isEmpty();
     }
 
     /** Returns a copy that can be changed without an effect on this onode. */
     Onode copy(long newNumber) {
         Onode copy = new Onode(newNumber);
-        copy.attributes.putAll(attributes);
+        copy.attributes = attributes();
         copy.size = size;
         copy.hasOmap = hasOmap;
         copy.isOmapDamaged = isOmapDamaged;
@@ -222,13 +256,15 @@ public final class Onode {
                 | (!holes.isEmpty() ? HOLES : 0);
     }
 
-    public Bytes encode() {
+    /** Adds the onode to a batch. Its attributes come last, as they were encoded. */
+    public void putInto(KeyValueBatch batch, byte[] key) {
+        batch.putChecked(ColumnFamily.OBJECTS, key, encodeFields(), attributes().encoded());
+    }
+
+    private Bytes encodeFields() {
         int flags = flags();
-        Encoder out = new Encoder(64 + attributeBytes() + inlineData.size() + (inline.isEmpty() ? 0 : 4 * blocks));
-        out.u64(number).u64(size).u32(blocks).u16(flags).bytes(omapHeader).u32(attributes.size());
-        for (Map.Entry<Bytes, Bytes> e : attributes.entrySet()) {
-            out.bytes(e.getKey()).bytes(e.getValue());
-        }
+        Encoder out = new Encoder(48 + omapHeader.size() + inlineData.size() + (inline.isEmpty() ? 0 : 4 * blocks));
+        out.u64(number).u64(size).u32(blocks).u16(flags).bytes(omapHeader);
         if ((flags & PAGES) != 0) {
             pages.encode(out);
         }
@@ -280,9 +316,6 @@ public final class Onode {
         onode.isOmapDamaged = (flags & DAMAGED_OMAP) != 0;
         onode.isCloned = (flags & CLONED) != 0;
         onode.omapHeader = part(in, copies);
-        for (int left = in.count(8); left > 0; left--) {
-            onode.attributes.put(part(in, copies), part(in, copies));
-        }
         onode.pages = (flags & PAGES) != 0 ? PackedOmapDescriptor.decode(in) : PackedOmapDescriptor.NONE;
         onode.allocHintFlags = (flags & HINT) != 0 ? in.i32() : 0;
         onode.inlineData = (flags & SMALL) != 0 ? part(in, copies) : Bytes.EMPTY;
@@ -291,12 +324,13 @@ public final class Onode {
         for (int left = (flags & HOLES) != 0 ? in.u8() : 0; left > 0; left--) {
             onode.holes = onode.holes.plus(in.u32(), in.u32());
         }
+        onode.attributes = EncodedAttributes.decode(in);
         return onode;
     }
 
     /** Returns the approximate heap size in bytes of the onode's variable parts, which clients can make large. */
     long weight() {
-        return ObjectStore.weight(attributes)
+        return attributes().weight()
                 + omapHeader.size()
                 + inlineData.size()
                 + 64L * (inline.extents().size() + holes.ranges().size())
@@ -309,10 +343,6 @@ public final class Onode {
     }
 
     int attributeBytes() {
-        int total = omapHeader.size();
-        for (Map.Entry<Bytes, Bytes> e : attributes.entrySet()) {
-            total += e.getKey().size() + e.getValue().size() + 8;
-        }
-        return total;
+        return omapHeader.size() + attributes().size();
     }
 }

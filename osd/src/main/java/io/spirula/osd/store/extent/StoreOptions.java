@@ -54,9 +54,9 @@ public record StoreOptions(
         return Math.min(journalBytes / 8, 16 << 20);
     }
 
-    /** Returns how many bytes of journaled metadata accumulate before they are applied to the database in one batch. */
+    /** Returns how many bytes of journaled metadata accumulate before the database gets a checkpoint. */
     long unappliedBytes() {
-        return Math.min(memtableBytes / 16, 256 << 10);
+        return Math.min(memtableBytes / 16, 1 << 20);
     }
 
     public StoreOptions withBlockBytes(long bytes) {

@@ -7,6 +7,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.CompressionPolicy;
+import io.spirula.osd.store.EncodedAttributes;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
@@ -166,7 +167,7 @@ final class TransactionBatchBuilder {
             if (onode == null) {
                 batch.delete(ColumnFamily.OBJECTS, ref.key());
             } else {
-                batch.putChecked(ColumnFamily.OBJECTS, ref.key(), onode.encode());
+                onode.putInto(batch, ref.key());
                 countAttributes(ref, onode.countedAttributeBytes());
             }
             catalog.noteOwn(ref, onode, batch);
@@ -260,19 +261,13 @@ final class TransactionBatchBuilder {
             case ObjectChange.Zero o -> dataOf(ref, getOrCreate(ref)).zero(o.offset(), o.length());
             case ObjectChange.Truncate o -> dataOf(ref, getOrCreate(ref)).truncate(o.size());
             case ObjectChange.Remove _ -> remove(ref);
-            case ObjectChange.SetAttributes o -> {
-                Onode onode = getOrCreate(ref);
-                Bytes snaps = onode.attributes.get(SnapSet.ATTRIBUTE);
-                for (Map.Entry<Bytes, Bytes> one : o.attributes().entrySet()) {
-                    onode.attributes.put(one.getKey().compact(), one.getValue().compact());
-                }
-                index(ref, snaps, onode);
-            }
+            case ObjectChange.SetAttributes o -> setAttributes(ref, o.encoded());
             case ObjectChange.RemoveAttribute o -> removeAttributes(ref, all -> all.remove(o.name()));
             case ObjectChange.RemoveAttributes _ -> removeAttributes(ref, Map::clear);
             case ObjectChange.Clone o -> clone(ref, new OnodeKey(ref.shard(), o.target()));
             case ObjectChange.Rename o -> rename(ref, new OnodeKey(ref.shard(), o.target()));
             case ObjectChange.OmapSet o -> omaps.set(ref, o.pairs());
+            case ObjectChange.LogAppend o -> omaps.append(ref, o.key(), o.page());
             case ObjectChange.OmapRemove o -> omaps.remove(ref, o.keys());
             case ObjectChange.OmapRemoveRange o -> omaps.removeRange(ref, o.first(), o.last());
             case ObjectChange.OmapClear _ -> omaps.clear(ref);
@@ -281,11 +276,20 @@ final class TransactionBatchBuilder {
         }
     }
 
+    private void setAttributes(OnodeKey ref, EncodedAttributes some) {
+        Onode onode = getOrCreate(ref);
+        Bytes snaps = some.get(SnapSet.ATTRIBUTE);
+        if (snaps != null) {
+            SnapToObjectIndex.update(batch, ref, onode.attribute(SnapSet.ATTRIBUTE), snaps);
+        }
+        onode.setAttributes(some);
+    }
+
     private void removeAttributes(OnodeKey ref, Consumer<Map<Bytes, Bytes>> removal) {
         Onode onode = change(ref);
         if (onode != null) {
-            Bytes snaps = onode.attributes.get(SnapSet.ATTRIBUTE);
-            removal.accept(onode.attributes);
+            Bytes snaps = onode.attribute(SnapSet.ATTRIBUTE);
+            removal.accept(onode.editAttributes());
             index(ref, snaps, onode);
         }
     }
@@ -297,7 +301,7 @@ final class TransactionBatchBuilder {
      * @param onode the onode after the change, or null if the object was removed
      */
     private void index(OnodeKey ref, @Nullable Bytes before, @Nullable Onode onode) {
-        Bytes after = onode == null ? null : onode.attributes.get(SnapSet.ATTRIBUTE);
+        Bytes after = onode == null ? null : onode.attribute(SnapSet.ATTRIBUTE);
         if (before != after) {
             SnapToObjectIndex.update(batch, ref, before, after);
         }
@@ -381,7 +385,7 @@ final class TransactionBatchBuilder {
     }
 
     private void clear(OnodeKey ref, Onode onode) {
-        index(ref, onode.attributes.get(SnapSet.ATTRIBUTE), null);
+        index(ref, onode.attribute(SnapSet.ATTRIBUTE), null);
         dataOf(ref, onode).truncate(0);
         omaps.delete(ref.object(), onode);
     }
@@ -433,7 +437,7 @@ final class TransactionBatchBuilder {
         if (onode != null) {
             add(target, onode);
             dirty.put(source, null);
-            index(source, onode.attributes.get(SnapSet.ATTRIBUTE), null);
+            index(source, onode.attribute(SnapSet.ATTRIBUTE), null);
             index(target, null, onode);
         }
     }

@@ -45,13 +45,20 @@ final class TransactionDataChanges {
      */
     private static final int MAX_COMPRESSED_HERE = 256;
 
+    /**
+     * A changed shard of an extent map.
+     *
+     * @param patched a bit for each block whose checksum has changed, if the journal needs only those; otherwise 0
+     */
+    private record ChangedShard(ExtentMapShard shard, long patched) {}
+
     final AllocatorTransaction space;
     private final StoreComponents store;
     private final ObjectStore.StagedWrites staged;
     private final List<StagedData.StagedBlocks> usedStaged = new ArrayList<>(0);
 
     /** The changed extent map shards that are stored outside their onode. Empty ones are deleted. */
-    private final Map<ExtentMapShard.Key, ExtentMapShard> shards = new LinkedHashMap<>(2);
+    private final Map<ExtentMapShard.Key, ChangedShard> shards = new LinkedHashMap<>(2);
 
     private final List<BlockWrite> direct = new ArrayList<>(0);
     private final Map<Long, BlockWrite> deferred = new LinkedHashMap<>(2);
@@ -78,9 +85,9 @@ final class TransactionDataChanges {
      */
     ExtentMapShard shard(Onode onode, int index) {
         ExtentMapShard.Key key = new ExtentMapShard.Key(onode.number, index);
-        ExtentMapShard own = onode.hasShardKey(index) ? shards.get(key) : null;
+        ChangedShard own = onode.hasShardKey(index) ? shards.get(key) : null;
         try {
-            return own != null ? own : store.reader().shard(onode, index);
+            return own != null ? own.shard : store.reader().shard(onode, index);
         } catch (StoreException e) {
             e.requireDamage();
             LOG.error("{}; the OSD's next start frees its blocks", e.getMessage());
@@ -88,7 +95,7 @@ final class TransactionDataChanges {
             int first = index * ExtentMapShard.BLOCKS;
             int blocks = Math.clamp(Math.ceilDiv(onode.size, BlockFile.BLOCK) - first, 1, ExtentMapShard.BLOCKS);
             ExtentMapShard lost = new ExtentMapShard(List.of(BlockExtent.lost(first, blocks)));
-            shards.put(key, lost);
+            shards.put(key, new ChangedShard(lost, 0));
             return lost;
         }
     }
@@ -103,12 +110,33 @@ final class TransactionDataChanges {
             return;
         }
         if (!onode.inline.isEmpty()) {
-            shards.put(new ExtentMapShard.Key(onode.number, 0), onode.inline);
+            shards.put(new ExtentMapShard.Key(onode.number, 0), new ChangedShard(onode.inline, 0));
             onode.shardKey(0, true);
             onode.inline = ExtentMapShard.EMPTY;
         }
-        shards.put(new ExtentMapShard.Key(onode.number, index), shard);
+        shards.put(new ExtentMapShard.Key(onode.number, index), new ChangedShard(shard, 0));
         onode.shardKey(index, !shard.isEmpty());
+    }
+
+    /**
+     * Replaces the checksum of a block that is overwritten in place. The journal gets only the checksum, unless the
+     * shard has not been stored since it was read. So a replay reads only shards that were written recently, which lie
+     * close together.
+     *
+     * @param before the current shard of the block
+     */
+    void replaceChecksum(Onode onode, ExtentMapShard before, int block, int sum) {
+        int index = block / ExtentMapShard.BLOCKS;
+        ExtentMapShard after = before.withSum(block, sum);
+        if (!onode.hasShardKey(index)) {
+            shard(onode, index, after);
+            return;
+        }
+        ExtentMapShard.Key key = new ExtentMapShard.Key(onode.number, index);
+        ChangedShard own = shards.get(key);
+        boolean isWhole = own == null ? before.isDecoded() : own.patched == 0;
+        long patched = (own == null ? 0 : own.patched) | 1L << block % ExtentMapShard.BLOCKS;
+        shards.put(key, new ChangedShard(after, isWhole ? 0 : patched));
     }
 
     /**
@@ -256,16 +284,19 @@ final class TransactionDataChanges {
      * later transactions. Returns the device writes and the freed blocks.
      */
     DataDeviceChanges commit(KeyValueBatch batch, long number) {
-        for (Map.Entry<ExtentMapShard.Key, ExtentMapShard> one : shards.entrySet()) {
-            if (one.getValue().isEmpty()) {
-                batch.delete(ColumnFamily.EXTENTS, one.getKey().toArray());
-            } else {
-                batch.putChecked(
-                        ColumnFamily.EXTENTS,
-                        one.getKey().toArray(),
-                        one.getValue().encode());
-                store.reader().shards.changed(one.getKey(), one.getValue(), number);
+        for (Map.Entry<ExtentMapShard.Key, ChangedShard> one : shards.entrySet()) {
+            byte[] key = one.getKey().toArray();
+            ExtentMapShard shard = one.getValue().shard;
+            if (shard.isEmpty()) {
+                batch.delete(ColumnFamily.EXTENTS, key);
+                continue;
             }
+            if (one.getValue().patched == 0) {
+                batch.putChecked(ColumnFamily.EXTENTS, key, shard.encode());
+            } else {
+                batch.patch(ColumnFamily.EXTENTS, key, shard.patch(one.getValue().patched), shard::encode);
+            }
+            store.reader().shards.changed(one.getKey(), shard, number);
         }
         if (orphansSpace) {
             OrphanedSpaceMarker.set(batch);

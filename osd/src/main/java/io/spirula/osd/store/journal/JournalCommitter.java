@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * completions on the reactor, in the order of submission. Direct writes are made durable first, so a record never
  * refers to data that a crash could lose.
  *
- * <p>The metadata of many journal records is applied to the database in one batch, when enough has accumulated or a
- * read needs it. That costs less, and does not add to a write's latency.
+ * <p>The database gets a checkpoint when enough metadata has accumulated or a read needs it. Another thread writes it,
+ * so that it delays no commit.
  */
 public final class JournalCommitter {
     /** The size in bytes from which further transactions go to the next record of the journal. */
@@ -148,6 +148,7 @@ public final class JournalCommitter {
     private long lastCommitNanos;
 
     private volatile boolean isOverfull;
+    private volatile boolean isCheckpointing;
     private final AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
 
     /**
@@ -317,8 +318,8 @@ public final class JournalCommitter {
         }
         if (group != null) {
             commit(group, now);
-        } else if (isWanted()) {
-            apply(List.of());
+        } else if (isCheckpointDue()) {
+            checkpointElsewhere();
         } else {
             return delay > 0 ? delay : preallocate(now);
         }
@@ -342,8 +343,11 @@ public final class JournalCommitter {
         return 0;
     }
 
-    private boolean isWanted() {
-        return applied < Math.min(wanted.get(), durable);
+    private boolean isCheckpointDue() {
+        return !isCheckpointing
+                && (applied < Math.min(wanted.get(), durable)
+                        || journal.unappliedBytes() >= maxUnappliedBytes
+                        || journal.isFlushDue());
     }
 
     private void commit(CommitGroup group, long startNanos) {
@@ -364,14 +368,21 @@ public final class JournalCommitter {
         durable += group.completions.size();
         if (group.visible == ApplyUrgency.FIRST
                 || group.visible == ApplyUrgency.SOON && group.record.metadata.count() < MANY_KEYS) {
-            apply(group.completions);
+            awaitCheckpoint();
+            checkpoint(group.completions).run();
         } else {
             reactor.execute(() -> complete(group.completions));
-            if (group.visible == ApplyUrgency.SOON || journal.unappliedBytes() >= maxUnappliedBytes || isWanted()) {
-                apply(List.of());
+            if (group.visible == ApplyUrgency.SOON) {
+                wanted.accumulateAndGet(durable, Math::max);
             }
         }
         group.record.clear();
+        if (journal.unappliedBytes() >= 2 * maxUnappliedBytes) {
+            awaitCheckpoint();
+        }
+        if (isCheckpointDue()) {
+            checkpointElsewhere();
+        }
         synchronized (waiting) {
             if (spare.size() < 2) {
                 spare.push(group.record);
@@ -382,7 +393,9 @@ public final class JournalCommitter {
     private void append(JournalRecord record, long transaction) {
         try (var _ = io.operations.begin()) {
             journal.writtenBack(writtenBack);
-            if (journal.switchIfFull()) {
+            if (journal.shouldSwitch()) {
+                awaitCheckpoint();
+                journal.switchFiles();
                 reactor.execute(listener::journalSwitched);
                 journal.writtenBack(writtenBack);
             }
@@ -397,18 +410,54 @@ public final class JournalCommitter {
         }
     }
 
-    /** Applies all durable transactions to the database, and then runs {@code completions} on the reactor. */
-    private void apply(List<Runnable> completions) {
+    /**
+     * Begins a checkpoint of all durable transactions. Returns the task that writes it, and then has the reactor run
+     * {@code completions}.
+     */
+    private Runnable checkpoint(List<Runnable> completions) {
         long last = durable;
-        try (var _ = io.operations.begin()) {
-            journal.apply();
-        }
-        applied = last;
-        workers.signal();
-        reactor.execute(() -> {
-            listener.applied(last);
-            complete(completions);
+        Runnable write = journal.beginCheckpoint();
+        return () -> {
+            try (var _ = io.operations.begin()) {
+                write.run();
+            }
+            applied = last;
+            workers.signal();
+            reactor.execute(() -> {
+                listener.applied(last);
+                complete(completions);
+            });
+        };
+    }
+
+    private void checkpointElsewhere() {
+        Runnable checkpoint = checkpoint(List.of());
+        isCheckpointing = true;
+        workers.write(() -> {
+            try {
+                checkpoint.run();
+                isCheckpointing = false;
+                workers.signal();
+                loop.wake();
+            } catch (RuntimeException | Error e) {
+                end(e);
+            }
         });
+    }
+
+    /**
+     * Waits until no checkpoint is in progress.
+     *
+     * @throws StoreException if the store fails before
+     */
+    private void awaitCheckpoint() {
+        if (isCheckpointing) {
+            workers.await(() -> !isCheckpointing || failure.get() != null);
+        }
+        StoreException why = failure.get();
+        if (isCheckpointing && why != null) {
+            throw why;
+        }
     }
 
     private void complete(List<Runnable> completions) {

@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  * <p>A deferred write is dropped if its block became free later, because a direct write may have used the block since.
  */
 public final class JournalReplay implements JournalRecord.ReplaySegmentVisitor {
+    private static final int BATCH_BYTES = 1 << 20;
+
     /**
      * A deferred write of one block that the replay has found.
      *
@@ -33,12 +35,14 @@ public final class JournalReplay implements JournalRecord.ReplaySegmentVisitor {
     private final Journal journal;
     private final KeyValueBatch batch = new KeyValueBatch(64 << 10);
     private final TreeMap<Long, DeferredBlock> blocks = new TreeMap<>();
+    private final CheckpointWriter checkpoints;
     private long writtenBack;
 
     private JournalReplay(JournalFiles files, KeyValueDatabase db, ReplayCheckpoint checkpoint) {
         this.files = files;
         this.db = db;
         this.checkpoint = checkpoint;
+        checkpoints = new CheckpointWriter(db);
         journal = new Journal(files.files(), checkpoint.replayFrom());
     }
 
@@ -86,6 +90,7 @@ public final class JournalReplay implements JournalRecord.ReplaySegmentVisitor {
         } catch (IOException e) {
             onLoss.accept(StoreException.failed("read the journal of " + files.name(), e));
         }
+        replay.writeCheckpoint();
         long durable = Math.max(files.mark().sequence(), checkpoint.applied());
         durable = Math.max(durable, replay.journal.lastKnownDurable());
         if (replay.sequence() < durable) {
@@ -111,9 +116,16 @@ public final class JournalReplay implements JournalRecord.ReplaySegmentVisitor {
     public void metadata(Bytes changes) {
         if (sequence() > checkpoint.applied()) {
             batch.addAll(changes);
+            if (batch.size() >= BATCH_BYTES) {
+                writeCheckpoint();
+            }
+        }
+    }
+
+    private void writeCheckpoint() {
+        if (!batch.isEmpty()) {
             new ReplayCheckpoint(checkpoint.replayFrom(), sequence()).addTo(batch);
-            db.write(batch);
-            batch.clear();
+            checkpoints.write(batch);
         }
     }
 
@@ -160,7 +172,7 @@ public final class JournalReplay implements JournalRecord.ReplaySegmentVisitor {
         }
         journal.identifyAs(identifier);
         JournalWriter writer = new JournalWriter(files, journal, db);
-        writer.apply();
+        writer.beginCheckpoint().run();
         db.flush(true);
         return writer;
     }

@@ -27,20 +27,27 @@ public final class JournalWriter {
     private final KeyValueDatabase db;
 
     /** The metadata that the journal has and the database lacks. */
-    private final KeyValueBatch unapplied = new KeyValueBatch(1 << 16);
+    private KeyValueBatch unapplied = new KeyValueBatch(1 << 16);
+    /** The metadata of the checkpoint that is being written, or an empty batch. */
+    private KeyValueBatch checkpointed = new KeyValueBatch(1 << 16);
+
+    private final CheckpointWriter checkpoints;
 
     private final ArrayDeque<RecordAwaitingWriteBack> unwritten = new ArrayDeque<>();
 
     /** The sequence number of the last record in the inactive one of the two journal files. */
     private long lastInOtherFile;
 
-    /** Whether the database flush that makes the inactive journal file reusable has been started. */
+    /** Whether the database flush that makes the inactive journal file reusable is due or has been started. */
     private boolean isOtherFileFlushing = true;
+
+    private boolean isFlushDue;
 
     JournalWriter(JournalFiles files, Journal journal, KeyValueDatabase db) {
         this.files = files;
         this.journal = journal;
         this.db = db;
+        checkpoints = new CheckpointWriter(db);
     }
 
     /** Notes that the deferred writes of all transactions up to this number are durable on the data device. */
@@ -50,8 +57,7 @@ public final class JournalWriter {
         }
         if (!isOtherFileFlushing && replayFrom().sequence() >= lastInOtherFile) {
             isOtherFileFlushing = true;
-            apply();
-            db.flush(false);
+            isFlushDue = true;
         }
     }
 
@@ -59,22 +65,21 @@ public final class JournalWriter {
         return unwritten.isEmpty() ? journal.end() : unwritten.peek().start;
     }
 
-    /**
-     * Switches to the other journal file if the current one is full and the other can be reused, and returns whether it
-     * did. Blocks if the database flush that frees the other file is still running.
-     */
-    boolean switchIfFull() {
-        if (journal.end().offset() < files.fileBytes() || !isOtherFileFlushing) {
-            return false;
-        }
+    /** Returns whether the current file is full, and a flush of the database can free the other one. */
+    boolean shouldSwitch() {
+        return journal.end().offset() >= files.fileBytes() && isOtherFileFlushing;
+    }
+
+    /** Switches to the other file. Waits for the flush that frees it. No checkpoint may be in progress. */
+    void switchFiles() {
         ReplayCheckpoint flushed = ReplayCheckpoint.flushed(db);
         if (flushed == null || flushed.replayFrom().sequence() < lastInOtherFile) {
+            beginCheckpoint().run();
             db.flush(true);
         }
         lastInOtherFile = journal.end().sequence();
         isOtherFileFlushing = false;
         journal.switchFiles();
-        return true;
     }
 
     /** Returns the length in bytes at which a journal file counts as full. */
@@ -105,7 +110,7 @@ public final class JournalWriter {
     }
 
     /**
-     * Makes a record durable. Reads of the database do not see it before {@link #apply}.
+     * Makes a record durable. Reads of the database do not see it before the next checkpoint.
      *
      * @param transaction the number of the record's last transaction
      */
@@ -128,11 +133,27 @@ public final class JournalWriter {
         return unapplied.size();
     }
 
-    /** Writes the metadata of all records to the database. */
-    void apply() {
-        unapplied.dropOverwritten();
-        new ReplayCheckpoint(replayFrom(), journal.end().sequence()).addTo(unapplied);
-        db.write(unapplied);
-        unapplied.clear();
+    /** Returns whether the inactive file waits for a checkpoint, after which it can be freed. */
+    boolean isFlushDue() {
+        return isFlushDue;
+    }
+
+    /**
+     * Begins a checkpoint, and returns the task that writes the metadata of all records so far to the database. Any
+     * thread may run it, while further records are appended. It must end before the next checkpoint begins.
+     */
+    Runnable beginCheckpoint() {
+        KeyValueBatch changes = unapplied;
+        unapplied = checkpointed;
+        checkpointed = changes;
+        new ReplayCheckpoint(replayFrom(), journal.end().sequence()).addTo(changes);
+        boolean flushes = isFlushDue;
+        isFlushDue = false;
+        return () -> {
+            checkpoints.write(changes);
+            if (flushes) {
+                db.flush(false);
+            }
+        };
     }
 }

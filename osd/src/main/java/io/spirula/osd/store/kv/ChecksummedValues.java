@@ -2,13 +2,50 @@ package io.spirula.osd.store.kv;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.osd.store.StoreException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
-/** Verifies the values that {@link KeyValueBatch#putChecked} has stored, which end with their CRC32C. */
+/** Verifies and patches the values that {@link KeyValueBatch#putChecked} has stored, which end with their CRC32C. */
 public final class ChecksummedValues {
+    /** The length in bytes of one change in a {@linkplain #patched patch}. */
+    public static final int PATCH_BYTES = Short.BYTES + Integer.BYTES;
+
     private ChecksummedValues() {}
+
+    /** Returns a value followed by its checksum. */
+    public static Bytes withChecksum(Bytes value) {
+        return new Encoder(value.size() + Integer.BYTES)
+                .raw(value)
+                .u32(value.crc32c(-1))
+                .toBytes();
+    }
+
+    /**
+     * Returns a patched copy of a value with its checksum, or null if the value is damaged or too short.
+     *
+     * @param patch any number of changes: a 16-bit offset in the value, and the 32 bits that go there
+     */
+    public static @Nullable Bytes patched(Bytes stored, Bytes patch) {
+        byte[] value = stored.toArray();
+        if (!hasRightChecksum(value)) {
+            return null;
+        }
+        int length = value.length - Integer.BYTES;
+        ByteBuffer out = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+        for (Decoder in = new Decoder(patch); in.hasRemaining(); ) {
+            int offset = in.u16();
+            if (offset + Integer.BYTES > length) {
+                return null;
+            }
+            out.putInt(offset, in.i32());
+        }
+        out.putInt(length, Crc32c.of(-1, value, 0, length));
+        return Bytes.wrap(value);
+    }
 
     /**
      * Returns a value without its checksum.

@@ -8,15 +8,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Builds a RocksDB write batch in Java. A whole transaction then takes one native call instead of one call for each
  * key, which would be most of the cost of a small write. The format is that of RocksDB's write_batch.cc and of its log
  * files: sequence number (8 bytes), count (4 bytes), then tagged records with lengths as varints.
+ *
+ * <p>The journal has two further kinds of records, {@link #patch} and {@link #append}. A checkpoint turns them into
+ * values, because no database accepts them.
  */
 public final class KeyValueBatch {
     private static final int HEADER = 12;
@@ -24,6 +25,8 @@ public final class KeyValueBatch {
     private static final int DELETION = 0x04;
     private static final int VALUE = 0x05;
     private static final int RANGE_DELETION = 0x0e;
+    private static final int PATCH = 0x7e;
+    private static final int APPEND = 0x7f;
 
     /** The maximum size in bytes of a buffer that {@link #clear} keeps for reuse. */
     private static final int KEPT = 4 << 20;
@@ -31,6 +34,7 @@ public final class KeyValueBatch {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final int firstSize;
+    private final List<Supplier<Bytes>> patchResults = new ArrayList<>(0);
     private byte[] array;
     private int size = HEADER;
     private int count;
@@ -44,6 +48,7 @@ public final class KeyValueBatch {
     public void clear() {
         size = HEADER;
         count = 0;
+        patchResults.clear();
         if (array.length > KEPT) {
             array = new byte[firstSize];
         }
@@ -63,18 +68,70 @@ public final class KeyValueBatch {
 
     public void put(ColumnFamily family, byte[] key, Bytes value) {
         start(VALUE, family, key, value.size());
-        append(value.backingArray(), value.backingOffset(), value.size());
+        append(value);
     }
 
     /** Adds a value whose key is {@code prefix} in big-endian order, followed by {@code name}. */
     public void put(ColumnFamily family, long prefix, Bytes name, Bytes value) {
-        tag(VALUE, family, Long.BYTES + name.size() + value.size() + 20);
+        add(VALUE, family, prefix, name, value);
+    }
+
+    /** Adds a value that consists of {@code parts}. */
+    public void put(ColumnFamily family, Bytes key, List<Bytes> parts) {
+        int length = 0;
+        for (Bytes part : parts) {
+            length += part.size();
+        }
+        start(VALUE, family, key.toReadOnlyArray(), length);
+        parts.forEach(this::append);
+    }
+
+    /** Adds a {@linkplain io.spirula.osd.store.ObjectChange.LogAppend page of a log}, with a key as for an omap. */
+    public void append(ColumnFamily family, long prefix, Bytes name, Bytes page) {
+        add(APPEND, family, prefix, name, page);
+    }
+
+    /**
+     * Adds a {@linkplain ChecksummedValues#patched patch} of a value that {@link #putChecked} has stored.
+     *
+     * @param result returns the patched value without its checksum, on any thread. It saves reading the old value
+     */
+    public void patch(ColumnFamily family, byte[] key, Bytes patch, Supplier<Bytes> result) {
+        start(PATCH, family, key, patch.size());
+        append(patch);
+        patchResults.add(result);
+    }
+
+    /** Returns the results of the patches, in their order. Records that were added as bytes have none. */
+    public List<Supplier<Bytes>> patchResults() {
+        return patchResults;
+    }
+
+    /** Adds a value or a deletion as a {@link Visitor} gets it. */
+    public void add(BatchRecordType kind, ColumnFamily family, Bytes key, Bytes value) {
+        int tag = switch (kind) {
+            case PUT -> VALUE;
+            case DELETE -> DELETION;
+            case DELETE_RANGE -> RANGE_DELETION;
+            case PATCH, APPEND -> throw new IllegalArgumentException("no database accepts " + kind);
+        };
+        tag(tag, family, key.size() + value.size() + 20);
+        varint(key.size());
+        append(key);
+        if (tag != DELETION) {
+            varint(value.size());
+            append(value);
+        }
+    }
+
+    private void add(int tag, ColumnFamily family, long prefix, Bytes name, Bytes value) {
+        tag(tag, family, Long.BYTES + name.size() + value.size() + 20);
         varint(Long.BYTES + name.size());
         ByteBuffer.wrap(array).putLong(size, prefix);
         size += Long.BYTES;
-        append(name.backingArray(), name.backingOffset(), name.size());
+        append(name);
         varint(value.size());
-        append(value.backingArray(), value.backingOffset(), value.size());
+        append(value);
     }
 
     /** Adds a value, which consists of {@code parts}, followed by its CRC32C. */
@@ -85,7 +142,7 @@ public final class KeyValueBatch {
         }
         start(VALUE, family, key, length + 4);
         for (Bytes part : parts) {
-            append(part.backingArray(), part.backingOffset(), part.size());
+            append(part);
         }
         INT.set(array, size, Crc32c.of(-1, array, size - length, length));
         size += 4;
@@ -115,6 +172,7 @@ public final class KeyValueBatch {
 
     public void addAll(KeyValueBatch other) {
         count += other.count;
+        other.patchResults.forEach(patchResults::add);
         append(other.array, HEADER, other.size - HEADER);
     }
 
@@ -143,7 +201,9 @@ public final class KeyValueBatch {
     public enum BatchRecordType {
         PUT,
         DELETE,
-        DELETE_RANGE
+        DELETE_RANGE,
+        PATCH,
+        APPEND
     }
 
     /** Receives the records of a batch. The bytes are valid until the batch changes. */
@@ -170,54 +230,24 @@ public final class KeyValueBatch {
         for (Reader in = new Reader(); in.at < size; ) {
             int tag = array[in.at++];
             ColumnFamily family = ColumnFamily.of(array[in.at++]);
-            if (tag == VALUE && !withValues) {
+            if (tag != DELETION && tag != RANGE_DELETION && !withValues) {
                 in.skip();
                 in.skip();
             } else {
-                BatchRecordType kind = tag == VALUE
-                        ? BatchRecordType.PUT
-                        : tag == DELETION ? BatchRecordType.DELETE : BatchRecordType.DELETE_RANGE;
-                visitor.visit(kind, family, in.slice(), tag == DELETION ? Bytes.EMPTY : in.slice());
+                visitor.visit(kindOf(tag), family, in.slice(), tag == DELETION ? Bytes.EMPTY : in.slice());
             }
         }
     }
 
-    /**
-     * Removes the puts and deletes that a later record for the same key supersedes. This pays off because each small
-     * write rewrites its onode, and a database insertion costs more than the search. Omap keys are not checked, because
-     * they seldom repeat.
-     */
-    public void dropOverwritten() {
-        record Span(int start, int end) {}
-        Map<Bytes, Span> latest = new HashMap<>();
-        List<Span> overwritten = new ArrayList<>();
-        for (Reader in = new Reader(); in.at < size; ) {
-            int start = in.at;
-            int tag = array[start];
-            ColumnFamily family = ColumnFamily.of(array[start + 1]);
-            in.at += 2;
-            in.skip();
-            int keyEnd = in.at;
-            if (tag != DELETION) {
-                in.skip();
-            }
-            if (tag != RANGE_DELETION && family != ColumnFamily.OMAP && family != ColumnFamily.PGLOG) {
-                Span before = latest.put(Bytes.wrap(array, start + 1, keyEnd - start - 1), new Span(start, in.at));
-                if (before != null) {
-                    overwritten.add(before);
-                }
-            }
-        }
-        overwritten.sort(Comparator.comparingInt(Span::start));
-        int end = overwritten.isEmpty() ? size : overwritten.getFirst().start;
-        for (int i = 0; i < overwritten.size(); i++) {
-            int from = overwritten.get(i).end;
-            int length = (i + 1 < overwritten.size() ? overwritten.get(i + 1).start : size) - from;
-            System.arraycopy(array, from, array, end, length);
-            end += length;
-        }
-        size = end;
-        count -= overwritten.size();
+    private static BatchRecordType kindOf(int tag) {
+        return switch (tag) {
+            case VALUE -> BatchRecordType.PUT;
+            case DELETION -> BatchRecordType.DELETE;
+            case RANGE_DELETION -> BatchRecordType.DELETE_RANGE;
+            case PATCH -> BatchRecordType.PATCH;
+            case APPEND -> BatchRecordType.APPEND;
+            default -> throw new IllegalStateException("a batch has a record with the unknown tag " + tag);
+        };
     }
 
     private final class Reader {
@@ -271,6 +301,10 @@ public final class KeyValueBatch {
             v >>>= 7;
         }
         array[size++] = (byte) v;
+    }
+
+    private void append(Bytes bytes) {
+        append(bytes.backingArray(), bytes.backingOffset(), bytes.size());
     }
 
     private void append(byte[] from, int offset, int length) {

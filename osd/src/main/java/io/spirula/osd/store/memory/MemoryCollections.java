@@ -201,6 +201,7 @@ public final class MemoryCollections {
                         existing(objects, o).map(MemoryObject::copy).orElse(null));
             case ObjectChange.Rename o -> putOrRemove(objects, o.target(), objects.remove(o.object()));
             case ObjectChange.OmapSet o -> o.pairs().forEach(make(objects, o)::setPair);
+            case ObjectChange.LogAppend o -> make(objects, o).setPair(o.key(), o.page());
             case ObjectChange.OmapRemove o -> existing(objects, o).ifPresent(it -> it.removePairs(o.keys()));
             case ObjectChange.OmapRemoveRange o ->
                 existing(objects, o).ifPresent(it -> it.removePairs(o.first(), o.last()));

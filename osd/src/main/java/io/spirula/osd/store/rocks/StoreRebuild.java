@@ -125,7 +125,7 @@ public final class StoreRebuild {
             put(ColumnFamily.OBJECTS, key, record);
             Onode onode = needsIndex ? Onode.unlessDamaged(record) : null;
             if (onode != null) {
-                SnapToObjectIndex.update(batch, OnodeKey.of(key), null, onode.attributes.get(SnapSet.ATTRIBUTE));
+                SnapToObjectIndex.update(batch, OnodeKey.of(key), null, onode.attribute(SnapSet.ATTRIBUTE));
             }
         });
         rewriteOwnRecords();
@@ -155,7 +155,7 @@ public final class StoreRebuild {
         catalog.own().forEach((ref, number) -> {
             Onode onode = new Onode(number);
             onode.hasOmap = true;
-            batch.putChecked(ColumnFamily.OBJECTS, ref.key(), onode.encode());
+            onode.putInto(batch, ref.key());
         });
     }
 
@@ -180,7 +180,7 @@ public final class StoreRebuild {
                     && !catalog.own().containsKey(OnodeKey.of(key))
                     && lacksPairs(ColumnFamily.OMAP, onode, gaps)) {
                 onode.isOmapDamaged = true;
-                batch.putChecked(ColumnFamily.OBJECTS, key, onode.encode());
+                onode.putInto(batch, key);
                 writeIfFull();
                 count[0]++;
             }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The threads of a store on real disks. */
 final class StoreThreads implements IoWorkers {
-    /** The number of writer threads: two for direct writes, and one for the write-back of deferred writes. */
-    private static final int WRITERS = 3;
+    /** The number of writer threads: two for direct writes, one for the write-back, and one for checkpoints. */
+    private static final int WRITERS = 4;
 
     /** The number of reads that can run at the same time. Idle threads end. */
     private static final int READERS = 32;

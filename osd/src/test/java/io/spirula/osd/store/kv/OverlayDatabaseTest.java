@@ -45,7 +45,7 @@ class OverlayDatabaseTest {
     }
 
     @Test
-    void batchesWithoutTheirOverwrittenRecordsOverAnotherDatabaseReadLikeTheWholeOnes() {
+    void batchesOverAnotherDatabaseReadAsIfItHadThem() {
         for (int round = 0; round < 200; round++) {
             SimulatedDatabase model = database();
             SimulatedDatabase below = database();
@@ -53,24 +53,11 @@ class OverlayDatabaseTest {
             for (int i = 0; i < 10; i++) {
                 KeyValueBatch batch = anyBatch();
                 model.write(batch);
-                batch.dropOverwritten();
                 (i < 6 ? below : overlay).write(batch);
                 byte first = (byte) random.nextInt(20);
                 int most = 1 + random.nextInt(30);
                 assertThat(contents(overlay, first, most)).isEqualTo(contents(model, first, most));
             }
         }
-    }
-
-    @Test
-    void aRecordThatIsStoredAgainAndAgainIsLeftOnce() {
-        KeyValueBatch batch = new KeyValueBatch(64);
-        for (int i = 0; i < 50; i++) {
-            batch.put(ColumnFamily.OBJECTS, new byte[] {1}, Bytes.zeros(i));
-        }
-
-        batch.dropOverwritten();
-
-        assertThat(batch.count()).isEqualTo(1);
     }
 }

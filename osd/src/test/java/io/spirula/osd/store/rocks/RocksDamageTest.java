@@ -22,6 +22,7 @@ import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.ExtentStore;
 import io.spirula.osd.store.extent.Onode;
 import io.spirula.osd.store.extent.StoreOptions;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -311,7 +312,10 @@ class RocksDamageTest {
         restart();
         Onode own = new Onode((2L << 42) + 4);
         own.hasOmap = true;
-        assertThat(StoreFiles.flip(directory, ".sst", own.encode())).isEqualTo(1);
+        KeyValueBatch stored = new KeyValueBatch(128);
+        own.putInto(stored, new byte[0]);
+        stored.forEach((_, _, _, value) ->
+                assertThat(StoreFiles.flip(directory, ".sst", value)).isEqualTo(1));
         assertThat(store.omap(PG, OWN, null, 10)).isEqualTo(pairs(A, PAIR));
         restart();
         assertThat(store.omap(PG, OWN, null, 10)).isEqualTo(pairs(A, PAIR));

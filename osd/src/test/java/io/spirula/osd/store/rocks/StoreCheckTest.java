@@ -115,7 +115,7 @@ class StoreCheckTest {
                 Onode onode = new Onode(1000 + 2 * (i * 37 % 90));
                 onode.hasOmap = true;
                 byte[] key = ObjectKeyCodec.key(ShardPgId.NO_SHARD, ObjectStoreContract.object("o" + i, i));
-                batch.putChecked(ColumnFamily.OBJECTS, key, onode.encode());
+                onode.putInto(batch, key);
                 batch.put(
                         ColumnFamily.OMAP,
                         ByteBuffer.allocate(10).putLong(1000 + i).array(),
