@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * without caches.
  */
 final class AotCacheTrainer {
-    private static final long STEP_SECONDS = 120;
+    private static final long STEP_SECONDS = 600;
 
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String ENDPOINT = "S3 endpoint";
@@ -82,17 +82,19 @@ final class AotCacheTrainer {
                 List.of("crushtool", "-c", map.toString(), "-o", work + "/map.bin", "--dump"),
                 List.of("osdmaptool", "--createsimple", "3", work + "/osdmap", "--dump", "json"),
                 client("ceph", conf, "osd pool create training 16"),
+                // An OSD in use trims its logs all the time.
+                client("ceph", conf, "config set osd osd_max_pg_log_entries 1000"),
                 List.of("rados", "-c", conf, "-p", "training", "put", "map", map.toString()),
-                client("rados", conf, "-p training bench 1 write -b 4096 --no-cleanup"),
+                client("rados", conf, writes(1000)),
                 // Only one of the OSDs records, because all would write the same file; it is a primary and a
                 // replica. It is restarted after it has missed writes, because clients wait for this recovery.
                 List.of("vstart", "stop", "--dir", cluster, "osd.0"),
-                client("rados", conf, "-p training bench 4 write -b 4096 --no-cleanup"),
+                client("rados", conf, writes(8000)),
                 List.of("vstart", "restart", "--dir", cluster, "osd.0"),
                 // PGs are split under load, because a split blocks clients, too.
                 client("ceph", conf, "osd pool set training pg_num 32"),
-                client("rados", conf, "-p training bench 6 write -b 4096 --no-cleanup"),
-                client("rados", conf, "-p training bench 2 rand"),
+                client("rados", conf, writes(15_000)),
+                client("rados", conf, "-p training bench " + STEP_SECONDS + " seq"),
                 client("ceph", conf, "osd erasure-code-profile set coded k=2 m=1 crush-failure-domain=osd"),
                 client("ceph", conf, "osd pool create coded 16 16 erasure coded"),
                 client("ceph", conf, "osd pool set coded allow_ec_overwrites true"),
@@ -102,6 +104,11 @@ final class AotCacheTrainer {
                 workload(CephFsTrainingLoad.class, conf),
                 client("ceph", conf, "-s"),
                 client("radosgw-admin", conf, "user create --uid=training --display-name=Training"));
+    }
+
+    /** Returns the arguments with which {@code rados} writes a number of small objects. */
+    private static String writes(int objects) {
+        return "-p training bench " + STEP_SECONDS + " write -b 4096 --no-cleanup --max-objects " + objects;
     }
 
     private static List<String> client(String program, String conf, String words) {

@@ -6,27 +6,35 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 
 /**
  * The workload that trains the OSD's AOT cache with what {@code rados bench} does not cover: large objects, small reads
  * and writes within them as librbd sends them, reads of data that is not cached, and large omaps.
+ *
+ * <p>Each load has a fixed number of operations, so that a busy machine trains as much as an idle one. The JVM
+ * optimizes a method after 5,000 to 15,000 calls, and the OSD that records is the primary for a third of the requests.
  */
 final class RadosTrainingLoad {
-    private static final Duration EACH_LOAD = Duration.ofMillis(1200);
-    private static final int DEPTH = 8;
-    private static final int OBJECTS = 16;
+    private static final int REPLICATED_OPERATIONS = 24_000;
+    private static final int CODED_OPERATIONS = 2000;
+    private static final int DEPTH = 16;
+    private static final int OBJECTS = 32;
     private static final int BLOCK = 4096;
     private static final int OBJECT_BYTES = 4 << 20;
-    private static final int BLOCKS = 509;
+    private static final Bytes WHOLE = Bytes.zeros(OBJECT_BYTES);
 
-    private RadosTrainingLoad() {}
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final AsyncIoCtx pool;
+
+    private RadosTrainingLoad(IoCtx pool) {
+        this.pool = pool.async();
+    }
 
     /**
      * Runs the RADOS workload that trains the OSD's AOT cache.
@@ -36,53 +44,61 @@ final class RadosTrainingLoad {
     public static void main(String[] args) {
         try (Rados rados = Rados.builder().conf(Path.of(args[0])).connect()) {
             omaps(rados.ioCtx(args[1]));
-            objects(rados.ioCtx(args[1]).async());
-            objects(rados.ioCtx(args[2]).async());
-            coldReads(rados, rados.ioCtx(args[1]).async());
+            RadosTrainingLoad replicated = new RadosTrainingLoad(rados.ioCtx(args[1]));
+            replicated.image(REPLICATED_OPERATIONS);
+            new RadosTrainingLoad(rados.ioCtx(args[2])).image(CODED_OPERATIONS);
+            replicated.coldReads(rados);
         }
     }
 
-    private static void objects(AsyncIoCtx pool) {
-        Bytes whole = Bytes.zeros(OBJECT_BYTES);
-        repeat(DEPTH, i -> pool.writeFull(name(i), whole));
-        repeat(DEPTH, i -> pool.read(name(i), 0, whole.size()));
-        repeat(DEPTH, i -> pool.read(name(i), offset(i), BLOCK));
-        repeat(DEPTH, i -> overwrite(pool, i));
-        repeat(DEPTH, i -> i % 4 == 0 ? pool.read(name(i / 4), offset(i), BLOCK) : overwrite(pool, i));
+    /** Uses the objects as a disk image: with a deep queue, with reads and writes mixed, and one request at a time. */
+    private void image(int operations) {
+        fill();
+        run(DEPTH / 2, 4 * OBJECTS, i -> pool.read(name(i), 0, OBJECT_BYTES));
+        run(DEPTH, operations, this::overwrite);
+        run(DEPTH, operations, i -> i % 3 == 0 ? read() : overwrite(i));
+        run(1, operations / 12, i -> i % 3 == 0 ? read() : overwrite(i));
     }
 
-    private static CompletableFuture<?> overwrite(AsyncIoCtx pool, int operation) {
+    private void fill() {
+        run(DEPTH / 2, OBJECTS, i -> pool.writeFull(name(i), WHOLE));
+    }
+
+    /** Overwrites a block. librbd puts an allocation hint first, unless its object map says that the object exists. */
+    private CompletableFuture<?> overwrite(int operation) {
         WriteOperation write = new WriteOperation();
-        if (operation % 3 != 0) {
+        if (operation % 2 == 0) {
             write.allocationHint(OBJECT_BYTES, OBJECT_BYTES);
         }
-        return pool.operate(name(operation), write.write(offset(operation), Bytes.zeros(BLOCK)));
+        return pool.operate(name(random.nextInt(OBJECTS)), write.write(anyOffset(), Bytes.zeros(BLOCK)));
     }
 
-    /**
-     * Trains the OSD's AOT cache with reads of uncached blocks. Only osd.0 records the cache, so the other OSDs get
-     * primary affinity 0. The load has a fixed number of reads instead of a fixed duration, because the JVM profiles a
-     * method only after thousands of calls.
-     */
-    private static void coldReads(Rados rados, AsyncIoCtx pool) {
+    private CompletableFuture<?> read() {
+        return pool.read(name(random.nextInt(OBJECTS)), anyOffset(), BLOCK);
+    }
+
+    private long anyOffset() {
+        return (long) random.nextInt(OBJECT_BYTES / BLOCK) * BLOCK;
+    }
+
+    /** Reads uncached blocks. Only osd.0 records the cache, so the other OSDs get primary affinity 0. */
+    private void coldReads(Rados rados) {
         for (int osd = 1; osd <= 2; osd++) {
             rados.monCommand("{\"prefix\": \"osd primary-affinity\", \"id\": " + osd + ", \"weight\": 0.0}")
                     .orThrow();
         }
-        for (int round = 0; round < 4; round++) {
-            // Large writes bypass the page cache, and go to new blocks.
-            run(DEPTH, i -> i < OBJECTS, i -> pool.writeFull(name(i), Bytes.zeros(OBJECT_BYTES)));
-            run(DEPTH, i -> i < 512, i -> overwrite(pool, i));
-            for (int part = 0; part < 8; part++) {
-                int first = part * 1000;
+        for (int round = 0; round < 3; round++) {
+            fill(); // Large writes bypass the page cache, and go to new blocks.
+            run(DEPTH, 2000, this::overwrite);
+            for (int part = 0; part < 10; part++) {
                 rados.osdCommand(0, "{\"prefix\": \"cache drop\"}", Bytes.EMPTY).orThrow();
-                run(DEPTH, i -> i < 1000, i -> pool.read(name(first + i), offset(first + i), BLOCK));
+                run(DEPTH / 2, 1000, _ -> read());
             }
         }
     }
 
     private static void omaps(IoCtx pool) {
-        repeat(1, i -> {
+        run(1, 4 * OBJECTS, i -> {
             Map<Bytes, Bytes> batch = new TreeMap<>();
             for (int key = i * 1000; key < (i + 1) * 1000; key++) {
                 batch.put(Bytes.of(Integer.toString(key)), name(key));
@@ -98,22 +114,10 @@ final class RadosTrainingLoad {
         return Bytes.of("large-" + operation % OBJECTS);
     }
 
-    private static long offset(int operation) {
-        return (long) (operation % BLOCKS) * 2 * BLOCK;
-    }
-
-    /**
-     * Runs {@code operation} with the indexes 0, 1, 2 and so on, keeping {@code depth} operations in flight. Stops once
-     * {@link #EACH_LOAD} has passed and there has been one operation for each object.
-     */
-    private static void repeat(int depth, IntFunction<CompletableFuture<?>> operation) {
-        long start = System.nanoTime();
-        run(depth, i -> i < OBJECTS || System.nanoTime() - start < EACH_LOAD.toNanos(), operation);
-    }
-
-    private static void run(int depth, IntPredicate isDue, IntFunction<CompletableFuture<?>> operation) {
+    /** Runs {@code operation} with the indexes below {@code count}, and keeps {@code depth} of them in flight. */
+    private static void run(int depth, int count, IntFunction<CompletableFuture<?>> operation) {
         ArrayDeque<CompletableFuture<?>> running = new ArrayDeque<>();
-        for (int i = 0; isDue.test(i); i++) {
+        for (int i = 0; i < count; i++) {
             running.add(operation.apply(i));
             if (running.size() == depth) {
                 running.remove().join();
