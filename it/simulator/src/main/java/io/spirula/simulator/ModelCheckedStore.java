@@ -173,6 +173,15 @@ final class ModelCheckedStore implements ObjectStore {
     @Override
     public void visitOmap(CollectionId collection, ObjectId object, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
         size(collection, object);
+        if (JoinedLogPages.occurIn(object)) {
+            SortedMap<Bytes, Bytes> expected = model.omap(collection, object, null, Integer.MAX_VALUE);
+            SortedMap<Bytes, Bytes> found = real.omap(collection, object, null, Integer.MAX_VALUE);
+            require(
+                    JoinedLogPages.split(object, found, expected).equals(expected),
+                    () -> "the omap of " + object + ": " + found + " instead of " + expected);
+            real.visitOmap(collection, object, first, visitor);
+            return;
+        }
         Bytes[] next = {first};
         boolean[] goesOn = {true};
         real.visitOmap(collection, object, first, (key, value) -> {

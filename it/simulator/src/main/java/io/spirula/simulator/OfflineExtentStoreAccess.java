@@ -116,7 +116,8 @@ final class OfflineExtentStoreAccess {
             objects.forEach((object, expected) -> {
                 require(store.attributes(id, object), expected.attributes, "the attributes", object);
                 require(store.omapHeader(id, object), expected.omapHeader, "the omap header", object);
-                require(store.omap(id, object, null, Integer.MAX_VALUE), expected.omap, "the omap", object);
+                SortedMap<Bytes, Bytes> omap = store.omap(id, object, null, Integer.MAX_VALUE);
+                require(JoinedLogPages.split(object, omap, expected.omap), expected.omap, "the omap", object);
                 Optional<Bytes> data = data(id, object);
                 if (!expected.data.isDamaged() && (data.isPresent() || !mayBeRotten)) {
                     require(data, Optional.of(expected.data.peek(0, 0)), "the data", object);

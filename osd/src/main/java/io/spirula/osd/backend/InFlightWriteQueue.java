@@ -135,7 +135,7 @@ final class InFlightWriteQueue {
                 members.intervalStart,
                 newest.reqId(),
                 pg.id().at(to.shard()),
-                newest.object(),
+                ObjectId.MIN, // the log entries name the objects
                 1,
                 newest.version(),
                 parts.head(),

@@ -1,8 +1,12 @@
 package io.spirula.osd.pg;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
@@ -17,12 +21,18 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.pglog.EncodedLogEntry;
+import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectChangeCodec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests messages that arrive before the OSD has their sender's map, or their PG. */
@@ -123,6 +133,10 @@ class WaitingForMapTest {
     }
 
     private static OsdRepOp copy(OsdRepOp m, Bytes logEntries) {
+        return copy(m, logEntries, m.transaction());
+    }
+
+    private static OsdRepOp copy(OsdRepOp m, Bytes logEntries, Bytes data) {
         return new OsdRepOp(
                 m.tid(),
                 3,
@@ -140,7 +154,54 @@ class WaitingForMapTest {
                 m.from(),
                 m.hitSetHistory(),
                 m.minLastCompleteOndisk(),
-                m.transaction());
+                data);
+    }
+
+    private static Bytes flipped(Bytes bytes, int index) {
+        byte[] copy = bytes.toArray();
+        copy[index] ^= 1;
+        return Bytes.wrap(copy);
+    }
+
+    /** Returns the records of a write with other changes, and the right checksum. */
+    private static OsdRepOp withChanges(OsdRepOp write, Function<ObjectId, ObjectChange> change) {
+        List<Bytes> records = new Decoder(write.logEntries()).list(Decoder::bytes);
+        ObjectId object = EncodedLogEntry.decode(records.getLast()).entry().object();
+        Encoder out = new Encoder().list(records, (record, o) -> o.bytes(record));
+        Bytes data = ObjectChangeCodec.encode(List.of(change.apply(object)), object, out);
+        return copy(write, out.u32(data.crc32c(out.crc32c(0, out.size()))).toBytes(), data);
+    }
+
+    private void assertRefused(OsdRepOp write) {
+        PgLog log = Objects.requireNonNull(replica().byId().get(pg)).log();
+        EVersion head = log.head();
+        ThreeOsdCluster.Client primary = sender(EntityType.OSD, write.from().osd());
+        assertThatThrownBy(() -> send(primary, write)).isInstanceOf(MalformedInput.class);
+        assertThat(primary.closed).isTrue();
+        assertThat(log.head()).isEqualTo(head);
+    }
+
+    @Test
+    void aDamagedOrImpossibleWriteIsRefusedWithoutAnEffect() {
+        OsdRepOp write = withheldWrite(10);
+        cluster.next(cluster.map.toBuilder());
+
+        for (int i = 0; i < write.logEntries().size(); i++) {
+            assertRefused(copy(write, flipped(write.logEntries(), i)));
+        }
+        assertRefused(copy(write, write.logEntries(), flipped(write.transaction(), 3)));
+        assertRefused(withChanges(write, object -> new ObjectChange.Write(object, 4L << 30, Bytes.of("x"))));
+        assertRefused(withChanges(write, object -> new ObjectChange.Zero(object, 1, Long.MAX_VALUE)));
+        assertRefused(withChanges(write, object -> new ObjectChange.Truncate(object, -1)));
+        assertRefused(withChanges(write, object -> new ObjectChange.Xor(object, 0, Bytes.of("x"))));
+        assertRefused(withChanges(write, object -> new ObjectChange.Clone(object, ObjectId.MIN)));
+        cluster.settle();
+        assertThat(client.answers).isEmpty();
+
+        send(sender(EntityType.OSD, write.from().osd()), write);
+        cluster.settle();
+        assertThat(client.answers).hasSize(1);
+        assertRefused(write); // The log has this version now.
     }
 
     @Test

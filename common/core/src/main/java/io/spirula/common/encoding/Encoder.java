@@ -180,6 +180,14 @@ public class Encoder {
         return this;
     }
 
+    /** Makes room for {@code count} more bytes at once. */
+    public Encoder expect(int count) {
+        if (count > array.length - size) {
+            array = Arrays.copyOf(array, Math.addExact(size, count));
+        }
+        return this;
+    }
+
     public int size() {
         return size;
     }

@@ -170,7 +170,7 @@ public final class BlockIo {
                 transfers.add(new BlockFile.BufferAtPosition(position, lent));
                 return;
             }
-            ByteBuffer source = PooledBuffer.view(data);
+            ByteBuffer source = data.isOnHeap() ? null : PooledBuffer.view(data);
             for (int done = 0; done < data.size(); ) {
                 if (!buffer.hasRemaining()) {
                     write();
@@ -180,7 +180,11 @@ public final class BlockIo {
                     runPosition = position + done;
                 }
                 int count = Math.min(buffer.remaining(), data.size() - done);
-                buffer.put(source.slice(done, count));
+                if (source == null) {
+                    buffer.put(data.backingArray(), data.backingOffset() + done, count);
+                } else {
+                    buffer.put(source.slice(done, count));
+                }
                 done += count;
             }
         }

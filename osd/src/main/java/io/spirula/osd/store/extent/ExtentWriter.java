@@ -65,7 +65,7 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
         int block = one.first();
         ExtentMapShard shard = changes.shard(onode, block / SHARD);
         BlockExtent old = shard.at(block);
-        if (old == null || !old.isPlain() || onode.isCloned && changes.space.count(old.addressOf(block)) > 1) {
+        if (old == null || !old.isPlain() || onode.isCloned && changes.space().count(old.addressOf(block)) > 1) {
             return false;
         }
         changes.replaceChecksum(onode, shard, block, changes.defer(old.addressOf(block), one));
@@ -102,7 +102,7 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
      */
     private boolean placeCompressed(BlocksToWrite unit, Bytes packed) {
         int count = Math.ceilDiv(packed.size(), BLOCK);
-        BlockRange range = count == 0 ? null : changes.space.allocateWhole(count);
+        BlockRange range = count == 0 ? null : changes.space().allocateWhole(count);
         if (range == null) {
             return false;
         }
@@ -118,7 +118,7 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
 
     private void placePlain(BlocksToWrite blocks) {
         if (blocks.count() >= DIRECT_BLOCKS) {
-            List<BlockRange> ranges = changes.space.allocateAll(blocks.count());
+            List<BlockRange> ranges = changes.space().allocateAll(blocks.count());
             changes.writeDirectly(blocks, ranges);
             mapAll(blocks, ranges);
             return;
@@ -149,14 +149,14 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
                 .limit(MAX_NEIGHBORS)
                 .toArray();
         for (long address : candidates) {
-            BlockRange range = changes.space.allocateAt(address);
+            BlockRange range = changes.space().allocateAt(address);
             if (range != null) {
                 return range;
             }
         }
         BlockRange home =
-                onode.size > UNIT * BLOCK ? changes.space.allocateHome(block % BlockAllocator.HOME_BLOCKS) : null;
-        return home != null ? home : changes.space.allocate(wanted);
+                onode.size > UNIT * BLOCK ? changes.space().allocateHome(block % BlockAllocator.HOME_BLOCKS) : null;
+        return home != null ? home : changes.space().allocate(wanted);
     }
 
     /** Adds the extents that map unmapped object blocks to the device ranges that hold their data. */
@@ -215,7 +215,7 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
         for (BlockExtent extent : changes.load(onode, indexes)) {
             if (extent.first() < to && extent.end() > from) {
                 BlockExtent part = extent.clip(from, to);
-                changes.account(pool, usageOf(part, -changes.space.removeReference(part.onDevice())));
+                changes.account(pool, usageOf(part, -changes.space().removeReference(part.onDevice())));
                 onode.blocks -= part.blocks();
             }
         }
@@ -256,7 +256,7 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
     void shareWith(Onode clone) {
         List<Integer> indexes = onode.shardsWithin(0, Integer.MAX_VALUE);
         for (BlockExtent extent : changes.load(onode, indexes)) {
-            changes.space.addReference(extent.onDevice());
+            changes.space().addReference(extent.onDevice());
         }
         for (int index : indexes) {
             changes.shard(clone, index, changes.shard(onode, index));
@@ -277,7 +277,7 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
         });
         for (BlockExtent extent : intact) {
             drop(extent.first(), extent.end());
-            changes.space.addReference(extent.onDevice());
+            changes.space().addReference(extent.onDevice());
             map(extent);
         }
         return !intact.isEmpty();

@@ -157,7 +157,7 @@ final class TransactionBatchBuilder {
             if (checkpoint != null) {
                 catalog.restore(checkpoint);
             }
-            data.space.abort();
+            data.abort();
             catalog.forgetReservation();
             throw e;
         }

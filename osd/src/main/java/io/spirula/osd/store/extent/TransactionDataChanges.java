@@ -52,7 +52,6 @@ final class TransactionDataChanges {
      */
     private record ChangedShard(ExtentMapShard shard, long patched) {}
 
-    final AllocatorTransaction space;
     private final StoreComponents store;
     private final ObjectStore.StagedWrites staged;
     private final List<StagedData.StagedBlocks> usedStaged = new ArrayList<>(0);
@@ -70,13 +69,28 @@ final class TransactionDataChanges {
     /** Whether the transaction drops a damaged onode or extent map shard, whose blocks stay allocated. */
     boolean orphansSpace;
 
+    private @Nullable AllocatorTransaction space;
     private int compressedElsewhere;
     private int compressedHere;
 
     TransactionDataChanges(StoreComponents store, ObjectStore.StagedWrites staged) {
         this.store = store;
         this.staged = staged;
-        space = store.space().begin();
+    }
+
+    /** Returns the transaction's changes of reference counts. An overwrite in place needs none. */
+    AllocatorTransaction space() {
+        if (space == null) {
+            space = store.space().begin();
+        }
+        return space;
+    }
+
+    /** Frees the blocks that the transaction has allocated, because it fails. */
+    void abort() {
+        if (space != null) {
+            space.abort();
+        }
     }
 
     /**
@@ -148,7 +162,7 @@ final class TransactionDataChanges {
         CacheMissException.readAll(
                 indexes, index -> all.addAll(shard(onode, index).extents()));
         if (all.size() > 1) {
-            space.load(all.stream().map(BlockExtent::onDevice).toList());
+            space().load(all.stream().map(BlockExtent::onDevice).toList());
         }
         return all;
     }
@@ -269,7 +283,7 @@ final class TransactionDataChanges {
             return null;
         }
         usedStaged.add(part);
-        part.ranges().forEach(space::adopt);
+        part.ranges().forEach(space()::adopt);
         return part;
     }
 
@@ -305,6 +319,7 @@ final class TransactionDataChanges {
         if (staged instanceof StagedData some) {
             usedStaged.forEach(some::used);
         }
-        return new DataDeviceChanges(direct, List.copyOf(deferred.values()), space.commit(batch, number));
+        List<BlockRange> freed = space == null ? List.of() : space.commit(batch, number);
+        return new DataDeviceChanges(direct, List.copyOf(deferred.values()), freed);
     }
 }

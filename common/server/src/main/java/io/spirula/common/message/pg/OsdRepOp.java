@@ -48,7 +48,11 @@ public record OsdRepOp(
     public static final Bytes NO_STATS =
             new Encoder(6).struct(1, 1, out -> {}).toBytes().compact();
 
+    /** The length in bytes of the fields with a fixed length. */
+    private static final int FIELD_BYTES = 256;
+
     private void encode(Payload.PayloadEncoder out) {
+        out.expect(FIELD_BYTES + object.nameBytes() + logEntries.size() + pgStats.size());
         out.u32(epoch).u32(minEpoch);
         TraceInfo.encode(out);
         out.put(ReqId.CODEC, reqId)
