@@ -2,12 +2,14 @@ package io.spirula.tools.launch;
 
 import io.spirula.common.types.EntityType;
 import io.spirula.osd.daemon.OsdMain;
+import io.spirula.osd.store.disk.HeapPretouch;
 
 /** The {@code ceph-osd} command. */
 public final class OsdCommand {
     private OsdCommand() {}
 
     public static void main(String[] args) {
+        HeapPretouch.start();
         DaemonLaunch.launch(args, EntityType.OSD, OsdMain::run);
     }
 }

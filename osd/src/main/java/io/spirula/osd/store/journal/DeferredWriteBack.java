@@ -29,6 +29,14 @@ public final class DeferredWriteBack {
      */
     private static final int BATCH_BLOCKS = 256;
 
+    /**
+     * The number of deferred blocks that suffices if the disk has rested since the last write-back. A sync of the
+     * journal waits for the blocks that are being written, so a lightly loaded store writes few at a time.
+     */
+    private static final int RESTED_BATCH_BLOCKS = 16;
+    /** The time for which the disk rests after a write-back, as a multiple of the time that it took. */
+    private static final int REST_RATIO = 12;
+
     /** Receives the progress and failures of the write-back of deferred writes, on the reactor. */
     public interface Listener {
         /** Called when freed blocks may be allocated again. */
@@ -91,6 +99,7 @@ public final class DeferredWriteBack {
 
     private long largeBytes;
     private int writingBlocks;
+    private long restEndNanos;
     private boolean stopped;
 
     /**
@@ -103,6 +112,7 @@ public final class DeferredWriteBack {
         this.workers = workers;
         this.reactor = reactor;
         this.listener = listener;
+        restEndNanos = workers.nanoTime();
         maxBlocks = (int) Math.max(2, maxBytes / BlockFile.BLOCK);
     }
 
@@ -235,7 +245,7 @@ public final class DeferredWriteBack {
         if (ready.isEmpty()) {
             eased |= isBehind();
             noteWritten();
-        } else if (isBehind() || ready.size() >= Math.min(BATCH_BLOCKS, maxBlocks / 2)) {
+        } else if (isBehind() || hasBatch()) {
             write();
         }
         if (eased) {
@@ -266,6 +276,11 @@ public final class DeferredWriteBack {
         return hasFreed;
     }
 
+    private boolean hasBatch() {
+        return ready.size() >= Math.min(BATCH_BLOCKS, maxBlocks / 2)
+                || ready.size() >= RESTED_BATCH_BLOCKS && workers.nanoTime() - restEndNanos >= 0;
+    }
+
     private void noteWritten() {
         if (written < settled) {
             written = settled;
@@ -276,12 +291,13 @@ public final class DeferredWriteBack {
     private void write() {
         List<BlockWrite> batch = ready.removeAll();
         writingBlocks = batch.size();
+        long began = workers.nanoTime();
         workers.write(() -> {
             try {
                 batch.sort(DeferredWriteTable.ORDER);
                 io.write(batch);
                 io.sync();
-                reactor.execute(() -> wrote(batch));
+                reactor.execute(() -> wrote(batch, began));
             } catch (StoreException e) {
                 reactor.execute(() -> listener.failed(e));
             } catch (RuntimeException | OutOfMemoryError e) {
@@ -290,10 +306,12 @@ public final class DeferredWriteBack {
         });
     }
 
-    private void wrote(List<BlockWrite> batch) {
+    private void wrote(List<BlockWrite> batch, long beganNanos) {
         if (stopped) {
             return;
         }
+        long now = workers.nanoTime();
+        restEndNanos = now + REST_RATIO * (now - beganNanos);
         batch.forEach(small::remove);
         writingBlocks = 0;
         noteWritten();
