@@ -61,8 +61,8 @@ record EcCommonLogHead(
         TreeSet<PgShard> goneBack = new TreeSet<>();
         for (Map.Entry<PgShard, PgInfo> e : candidates.entrySet()) {
             EVersion head = e.getValue().lastUpdate();
-            EVersion lacked =
-                    EcPartialWrites.firstLacked(log.entries(), head, e.getKey().shard());
+            EVersion lacked = EcPartialWrites.firstLacked(
+                    log.entries().stream(), head, e.getKey().shard());
             if (head.compareTo(newest.logTail()) < 0 || lacked.compareTo(settled) <= 0) {
                 goneBack.add(e.getKey());
             } else {

@@ -342,7 +342,7 @@ public final class UnfoundObjectSearch {
         return core.participants.contains(peer)
                 && head.compareTo(core.log.tail()) >= 0
                 && !core.map.redundancy().isReplicated()
-                && EcPartialWrites.firstLacked(core.log.streamAfter(head)::iterator, head, peer.shard())
+                && EcPartialWrites.firstLacked(core.log.streamAfter(head), head, peer.shard())
                                 .compareTo(version)
                         > 0;
     }

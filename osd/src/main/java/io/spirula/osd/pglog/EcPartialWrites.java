@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import java.util.BitSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,12 +103,10 @@ public final class EcPartialWrites {
      * Returns the version of the first write whose data a shard lacks: the first log entry after {@code head} that does
      * not skip the shard. Returns {@link EVersion#MAX} if there is none.
      */
-    public static EVersion firstLacked(Iterable<PgLogEntry> entries, EVersion head, int shard) {
-        for (PgLogEntry entry : entries) {
-            if (entry.version().compareTo(head) > 0 && !skips(entry, shard)) {
-                return entry.version();
-            }
-        }
-        return EVersion.MAX;
+    public static EVersion firstLacked(Stream<PgLogEntry> entries, EVersion head, int shard) {
+        return entries.filter(entry -> entry.version().compareTo(head) > 0 && !skips(entry, shard))
+                .map(PgLogEntry::version)
+                .findFirst()
+                .orElse(EVersion.MAX);
     }
 }

@@ -164,7 +164,8 @@ record DiskRollbackFault(boolean ofSettledWrites) implements Nemesis.FaultInject
         PgLog log = pg.members().log();
         EVersion lacked = then == null || then.compareTo(log.tail()) < 0
                 ? EVersion.MAX
-                : EcPartialWrites.firstLacked(log.entries(), then, pg.id().shard());
+                : EcPartialWrites.firstLacked(
+                        log.entries().stream(), then, pg.id().shard());
         EVersion needed = lacked.equals(EVersion.MAX) ? log.head() : lacked;
         return pg.members().isReplicated()
                 || pg.map().shards(pg.map().acting()).stream().allMatch(member -> {
