@@ -1,5 +1,6 @@
 package io.spirula.rgw.daemon;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -174,7 +175,11 @@ public final class GatewayServer implements AutoCloseable {
     public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate) throws IOException {
         List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
         routers.forEach((own, router) -> handlers.add(new HttpFrontend.ReactorHandler(own, router)));
-        HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, HttpFrontend.Limits.DEFAULT);
+        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE;
+        var limits = HttpFrontend.Limits.of(Runtime.getRuntime().maxMemory(), descriptors);
+        HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, limits);
         frontends.add(frontend);
         return frontend.port();
     }

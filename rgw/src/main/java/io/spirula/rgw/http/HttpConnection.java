@@ -86,6 +86,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean reading;
     private long decodedParts;
     private volatile boolean isSilent = true;
+    private volatile boolean isClosing;
 
     /** The estimated memory of the largest request head so far, whose buffer the decoder retains. */
     private long largestHeadBytes;
@@ -271,6 +272,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return unusedSinceNanos != null;
     }
 
+    /** Ends the connection after its current or next response. Any thread may call this. */
+    void closeAfterResponse() {
+        isClosing = true;
+    }
+
     /** Returns the number of request heads and body chunks decoded on this connection so far. */
     long decodedParts() {
         return decodedParts;
@@ -355,6 +361,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 .thenCompose(response -> {
                     Response sent = response.orElseGet(() -> Response.of(500));
                     boolean keep = response.isPresent()
+                            && !isClosing
                             && HttpUtil.isKeepAlive(request)
                             && mayRead(source, request)
                             && out.canDelimit(sent);
@@ -425,7 +432,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         Futures.whenDone(rest, (x, error) -> {
             body = null;
-            if (error != null || !keep) {
+            if (error != null || !keep || isClosing) {
                 NettyChannels.close(context);
             } else if (arrived.isEmpty()) {
                 advance(context);

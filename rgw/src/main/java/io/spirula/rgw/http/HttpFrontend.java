@@ -23,6 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,9 @@ public final class HttpFrontend implements AutoCloseable {
     /** The maximum size of the buffers in which a request body is delivered. */
     static final int MAX_CHUNK_BYTES = 256 << 10;
 
+    /** The time in which the request of an evicted connection has to finish. */
+    private static final int GRACE_SECONDS = 5;
+
     private final Channel listener;
     private final ChannelGroup connections;
 
@@ -49,6 +54,15 @@ public final class HttpFrontend implements AutoCloseable {
      */
     public record Limits(Duration idleTimeout, int maxConnections) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(65), 4096);
+
+        /** The heap that a process needs for each connection. An idle connection takes far less. */
+        private static final long HEAP_BYTES_PER_CONNECTION = 128 << 10;
+
+        /** Returns the limits that suit a process. Half of its file descriptors are left for the store. */
+        public static Limits of(long heapBytes, long fileDescriptors) {
+            long byHeap = Math.max(DEFAULT.maxConnections, heapBytes / HEAP_BYTES_PER_CONNECTION);
+            return new Limits(DEFAULT.idleTimeout, (int) Math.min(byHeap, fileDescriptors / 2));
+        }
     }
 
     /** A reactor, and the handler for the requests of its connections. */
@@ -92,13 +106,14 @@ public final class HttpFrontend implements AutoCloseable {
         ChannelGroup connections = new DefaultChannelGroup(first.loop(), true);
         FairConnectionLimit<Channel> shares =
                 new FairConnectionLimit<>(limits.maxConnections, HttpFrontend::isIdle, HttpFrontend::isSilent);
+        Semaphore graces = new Semaphore(Math.ceilDiv(limits.maxConnections, 4));
         List<ConnectionDistributor.Target> targets = new ArrayList<>();
         for (ReactorHandler each : handlers) {
             var heads = new HeaderMemoryBudget(Runtime.getRuntime().maxMemory() / 16 / handlers.size());
             targets.add(new ConnectionDistributor.Target(each.reactor.loop(), new ChannelInitializer<>() {
                 @Override
                 protected void initChannel(Channel channel) {
-                    if (admit(shares, channel)) {
+                    if (admit(shares, graces, channel)) {
                         connections.add(channel);
                         serve(channel, tls, limits, heads, new AssigningHandler(each.handler, shares, channel));
                     }
@@ -141,16 +156,34 @@ public final class HttpFrontend implements AutoCloseable {
     /**
      * Admits a new connection, evicting another if the limit is reached. Returns false if the new one was closed
      * instead.
+     *
+     * @param graces one permit for each evicted connection that may still finish its request
      */
-    private static boolean admit(FairConnectionLimit<Channel> shares, Channel channel) {
+    private static boolean admit(FairConnectionLimit<Channel> shares, Semaphore graces, Channel channel) {
         Channel evicted = channel.remoteAddress() instanceof InetSocketAddress peer
                 ? shares.admit(channel, peer.getAddress())
                 : channel;
         channel.closeFuture().addListener(closed -> shares.remove(channel));
         if (evicted != null) {
-            NettyChannels.close(evicted);
+            evict(evicted, graces);
         }
         return !channel.equals(evicted);
+    }
+
+    /** Closes a connection. A request in flight may finish, or else an overloaded gateway would waste its work. */
+    private static void evict(Channel channel, Semaphore graces) {
+        HttpConnection connection = channel.pipeline().get(HttpConnection.class);
+        if (connection == null || connection.isIdle() || !graces.tryAcquire()) {
+            NettyChannels.close(channel);
+            return;
+        }
+        connection.closeAfterResponse();
+        Future<?> deadline =
+                channel.eventLoop().schedule(() -> NettyChannels.close(channel), GRACE_SECONDS, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(_ -> {
+            deadline.cancel(false);
+            graces.release();
+        });
     }
 
     /** Counts a connection against the connection share of the user who sent its latest request. */

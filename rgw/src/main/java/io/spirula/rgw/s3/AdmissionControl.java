@@ -18,6 +18,7 @@ import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.ratelimit.FairScheduler;
 import io.spirula.rgw.ratelimit.RequestMemoryBudget;
+import io.spirula.rgw.ratelimit.TransferQueue;
 import io.spirula.rgw.s3.bucket.DeleteObjects;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
@@ -28,12 +29,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Admits a request once its user's memory budget covers it and the {@link FairScheduler} schedules that user. All
  * members of an IAM account count as one user, and so do all anonymous requests from one address. Object data has a
- * separate budget.
+ * separate budget, and waits in the user's {@link TransferQueue}.
  */
 final class AdmissionControl {
     /** The maximum time that a request waits for memory. Shorter than the response timeout of the AWS SDKs. */
@@ -57,7 +59,8 @@ final class AdmissionControl {
             RequestMemoryBudget.UserMemoryAccount running,
             RequestMemoryBudget.UserMemoryAccount waiting,
             RequestMemoryBudget.UserMemoryAccount spare,
-            RequestBodyBudget documents) {}
+            RequestBodyBudget documents,
+            TransferQueue transfers) {}
 
     /**
      * The memory budgets for either authenticated or anonymous requests.
@@ -74,8 +77,24 @@ final class AdmissionControl {
         }
     }
 
-    /** An admitted request, with its user's share and its memory reservation. */
-    record AdmittedRequest(UserQueueAndBudgets share, RequestMemoryBudget.RequestMemoryReservation lease) {
+    /** An admitted request, with its user's share, its memory reservation, and its place among the transfers. */
+    record AdmittedRequest(
+            UserQueueAndBudgets share,
+            RequestMemoryBudget.RequestMemoryReservation lease,
+            TransferQueue.Transfer transfer) {
+        /** Returns a view of the request's body whose pieces arrive in the user's time slices. */
+        ByteSource receive(ByteSource body) {
+            return body.through(piece -> {
+                transfer.waitsForClient(true);
+                return share.lane.resume(piece.whenComplete((_, _) -> transfer.waitsForClient(false)));
+            });
+        }
+
+        private void release() {
+            lease.resize(0);
+            transfer.end();
+        }
+
         /** Charges the memory of the caller's parsed policies to the request. Fails with SlowDown. */
         void count(Caller caller) {
             long bytes = 0;
@@ -161,24 +180,59 @@ final class AdmissionControl {
                         pool.running.newAccount(),
                         pool.waiting.newAccount(),
                         pool.spare.newAccount(),
-                        new RequestBodyBudget(heapBytes)));
+                        new RequestBodyBudget(heapBytes),
+                        new TransferQueue(reactor, heapBytes / 16)));
         if (sender.user() != null || !target.isService()) { // A proxy's health checks are not contention.
             share.lane.compete();
         }
         long workBytes = estimate(sender, target);
+        boolean isDocument = workBytes > 0;
         return reserve(share, sender.request().headBytes() + bytes(signer), workBytes)
-                .thenCompose(lease -> share.lane
-                        .run(() -> {
-                            AdmittedRequest ticket = new AdmittedRequest(share, lease);
-                            return work.apply(ticket).thenApply(ticket::count);
-                        })
-                        .exceptionallyCompose(error -> delay(share, error))
-                        .whenComplete((response, error) -> {
-                            if (error != null) {
-                                lease.resize(0);
-                            }
-                        })
-                        .thenApply(response -> hold(response, lease, workBytes > 0)));
+                .thenCompose(lease -> {
+                    AdmittedRequest ticket = new AdmittedRequest(share, lease, share.transfers.newTransfer());
+                    Supplier<CompletableFuture<Response>> execute =
+                            () -> share.lane.run(() -> work.apply(ticket).thenApply(ticket::count));
+                    CompletableFuture<Response> answer;
+                    if (isDocument) {
+                        answer = execute.get();
+                    } else if (sender.request().isRead()) {
+                        answer = execute.get().thenCompose(response -> queueDownload(response, ticket));
+                    } else {
+                        answer = queueUpload(sender.length(), ticket, execute);
+                    }
+                    return answer.exceptionallyCompose(error -> delay(share, error))
+                            .whenComplete((_, error) -> {
+                                if (error != null) {
+                                    ticket.release();
+                                }
+                            })
+                            .thenApply(response -> hold(response, ticket, isDocument));
+                });
+    }
+
+    private static CompletableFuture<Response> queueUpload(
+            long lengthBytes, AdmittedRequest ticket, Supplier<CompletableFuture<Response>> execute) {
+        return lengthBytes <= SHORT_ANSWER_BYTES
+                ? execute.get()
+                : ticket.transfer.start(lengthBytes).thenCompose(_ -> execute.get());
+    }
+
+    private static CompletableFuture<Response> queueDownload(Response response, AdmittedRequest ticket) {
+        if (isShort(response)) {
+            return CompletableFuture.completedFuture(response);
+        }
+        return ticket.transfer
+                .start(Math.max(0, response.length()))
+                .thenApply(_ -> response)
+                .whenComplete((_, error) -> {
+                    if (error != null) {
+                        response.body().close();
+                    }
+                });
+    }
+
+    private static boolean isShort(Response response) {
+        return response.body() == ByteSource.EMPTY || response.length() >= 0 && response.length() <= SHORT_ANSWER_BYTES;
     }
 
     private static long bytes(@Nullable User user) {
@@ -235,22 +289,23 @@ final class AdmissionControl {
         return DOCUMENT_BYTES + 3L * Math.clamp(sender.length(), 0, DOCUMENT_BYTES);
     }
 
-    private static Response hold(
-            Response response, RequestMemoryBudget.RequestMemoryReservation lease, boolean isDocument) {
+    private static Response hold(Response response, AdmittedRequest ticket, boolean isDocument) {
         ByteSource body = response.body();
-        if (body == ByteSource.EMPTY || response.length() >= 0 && response.length() <= SHORT_ANSWER_BYTES) {
-            lease.resize(0);
+        if (isShort(response)) {
+            ticket.release();
             return response;
         }
         if (isDocument && response.length() > 0) {
-            lease.resize(REQUEST_BYTES + 2 * response.length()); // Its array has grown by doubling.
+            ticket.lease.resize(REQUEST_BYTES + 2 * response.length()); // Its array has grown by doubling.
         }
         ByteSource held = new ByteSource() {
             @Override
             public CompletableFuture<Bytes> next() {
+                ticket.transfer.waitsForClient(false);
                 return body.next().whenComplete((piece, error) -> {
+                    ticket.transfer.waitsForClient(true);
                     if (error != null || piece.isEmpty()) {
-                        lease.resize(0);
+                        ticket.release();
                     }
                 });
             }
@@ -262,7 +317,7 @@ final class AdmissionControl {
                             AsyncLoop.whileTrue(() -> next().thenApply(piece -> !piece.isEmpty())),
                             (x, error) -> body.close());
                 } else {
-                    lease.resize(0);
+                    ticket.release();
                     body.close();
                 }
             }

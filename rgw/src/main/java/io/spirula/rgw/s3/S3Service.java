@@ -431,7 +431,7 @@ public final class S3Service {
         RequestContext call = new RequestContext(
                 gateway,
                 access,
-                sender.withBody(sender.request().body().through(lane::resume)),
+                sender.withBody(ticket.receive(sender.request().body())),
                 caller,
                 memory.share(),
                 new ResponseKeepAlive(reactor),

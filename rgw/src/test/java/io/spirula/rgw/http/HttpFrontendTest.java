@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -21,9 +22,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -204,6 +207,51 @@ class HttpFrontendTest {
             assertThat(first.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
             assertThat(answer("")).isEmpty();
         }
+    }
+
+    @Test
+    void anEvictedConnectionFinishesItsRequestWithinADeadline() throws Exception {
+        BlockingQueue<CompletableFuture<Response>> pending = new LinkedBlockingQueue<>();
+        listenWith(new HttpFrontend.Limits(Duration.ofMinutes(1), 2), request -> {
+            if (!request.path().equals("/slow")) {
+                return CompletableFuture.completedFuture(Response.of(204));
+            }
+            request.headers().add(Request.SENDER, "busy");
+            CompletableFuture<Response> response = new CompletableFuture<>();
+            pending.add(response);
+            return response;
+        });
+
+        try (Socket _ = startSlowRequest()) {
+            pending.take();
+            try (Socket finishing = startSlowRequest()) {
+                CompletableFuture<Response> response = pending.take();
+                assertThat(answer("GET /" + LAST)).startsWith("HTTP/1.1 204");
+                reactor.execute(() -> response.complete(Response.of(200)));
+                assertThat(finishing.getInputStream().readAllBytes())
+                        .asString()
+                        .startsWith("HTTP/1.1 200")
+                        .containsIgnoringCase("connection: close");
+            }
+            try (Socket stuck = startSlowRequest()) {
+                pending.take();
+                assertThat(answer("GET /" + LAST)).startsWith("HTTP/1.1 204");
+                assertThat(stuck.getInputStream().readAllBytes()).isEmpty();
+            }
+        }
+    }
+
+    private Socket startSlowRequest() throws IOException {
+        Socket socket = connect();
+        socket.getOutputStream().write("GET /slow HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+        return socket;
+    }
+
+    @Test
+    void theConnectionLimitFollowsTheHeapAndTheFileDescriptors() {
+        assertThat(HttpFrontend.Limits.of(256L << 20, 1 << 20).maxConnections()).isEqualTo(4096);
+        assertThat(HttpFrontend.Limits.of(2L << 30, 1 << 20).maxConnections()).isEqualTo(16_384);
+        assertThat(HttpFrontend.Limits.of(2L << 30, 4096).maxConnections()).isEqualTo(2048);
     }
 
     /** Proxies such as nginx speak this version unless they are told otherwise. */

@@ -1,0 +1,131 @@
+package io.spirula.rgw.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.auth.AuthType;
+import io.spirula.rgw.auth.AuthenticatedRequest;
+import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.store.VirtualReactor;
+import io.spirula.rgw.stream.ByteSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The order in which uploads and downloads start. With this heap, four large ones of a user run at a time. */
+class TransferAdmissionTest {
+    private static final long LARGE = 64 << 20;
+
+    private final VirtualReactor reactor = new VirtualReactor();
+    private final AdmissionControl admission = new AdmissionControl(reactor, null, 256 << 20);
+    /** The answers of the uploads that have started, and wait for the store. */
+    private final List<CompletableFuture<Response>> storing = new ArrayList<>();
+
+    private int closedBodies;
+
+    private CompletableFuture<Response> send(
+            String user,
+            String method,
+            long length,
+            Function<AdmissionControl.AdmittedRequest, CompletableFuture<Response>> work) {
+        Request request = new Request(method, "/b/k", "", new Headers(), ByteSource.EMPTY, "", false);
+        var sender = new AuthenticatedRequest(user, user, null, AuthType.HEADER_V4, request, length, new Headers());
+        return admission.run(user, null, sender, new RequestTarget("", "b", Bytes.of("k"), null), work);
+    }
+
+    private CompletableFuture<Response> upload(String user, long length) {
+        return send(user, "PUT", length, _ -> {
+            storing.add(new CompletableFuture<>());
+            return storing.getLast();
+        });
+    }
+
+    private CompletableFuture<Response> download(CompletableFuture<Bytes> piece) {
+        ByteSource body = new ByteSource() {
+            @Override
+            public CompletableFuture<Bytes> next() {
+                return piece;
+            }
+
+            @Override
+            public void close() {
+                closedBodies++;
+            }
+        };
+        return send(
+                "alice",
+                "GET",
+                0,
+                _ -> CompletableFuture.completedFuture(new Response(200, new Headers(), body, LARGE)));
+    }
+
+    @Test
+    void anUploadWaitsUntilAnotherOfItsUserHasEnded() {
+        var answers = Stream.generate(() -> upload("alice", LARGE)).limit(6).toList();
+        reactor.advance(Duration.ofSeconds(1));
+        assertThat(storing).hasSize(4);
+
+        storing.getFirst().complete(Response.of(200));
+        storing.get(1).completeExceptionally(S3Error.BAD_REQUEST.exception());
+        reactor.advance(Duration.ZERO);
+        assertThat(answers.getFirst()).isCompleted();
+        assertThat(storing).hasSize(6);
+
+        assertThat(upload("alice", LARGE)).isNotDone();
+        assertThat(upload("alice", 4096)).isNotDone();
+        assertThat(upload("bob", LARGE)).isNotDone();
+        assertThat(storing)
+                .as("the small upload and the other user's have started")
+                .hasSize(8);
+    }
+
+    @Test
+    void slowClientsHoldUpNoTransfer() {
+        for (int i = 0; i < 4; i++) {
+            assertThat(download(CompletableFuture.completedFuture(Bytes.of("unsent")))
+                            .join()
+                            .body()
+                            .next())
+                    .isCompleted();
+        }
+        var silent = Stream.generate(() -> send(
+                        "alice",
+                        "PUT",
+                        LARGE,
+                        ticket -> ticket.receive(CompletableFuture::new).next().thenApply(_ -> Response.of(200))))
+                .limit(4)
+                .toList();
+        var last = download(new CompletableFuture<>());
+        assertThat(last).isNotDone();
+
+        reactor.advance(Duration.ofMillis(150));
+        assertThat(last).isCompleted();
+        assertThat(silent).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void longTransfersLetOthersStartAndTheRestGetSlowDown() {
+        var answers = Stream.generate(() -> download(new CompletableFuture<>()))
+                .limit(20)
+                .toList();
+        reactor.advance(Duration.ofSeconds(6));
+        assertThat(answers).filteredOn(CompletableFuture::isDone).hasSize(8);
+
+        reactor.advance(Duration.ofSeconds(5));
+        assertThat(answers.getLast().exceptionNow())
+                .isInstanceOfSatisfying(
+                        S3Exception.class, e -> assertThat(e.error()).isEqualTo(S3Error.SLOW_DOWN));
+        assertThat(answers)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSize(closedBodies);
+    }
+}
