@@ -5,9 +5,9 @@ from harness.upstream import CephCluster
 from workloads import PGS, POOL
 
 
-def both_clusters(directory, ceph_osd_settings=None, only=None):
+def both_clusters(directory, only=None):
     """Returns Spirula's cluster and Ceph's, which do not run yet. With `only`, it returns just the one of that kind."""
-    clusters = MeasuredCluster(f"{directory}/spirula"), CephCluster(f"{directory}/ceph", osd_settings=ceph_osd_settings)
+    clusters = MeasuredCluster(f"{directory}/spirula"), CephCluster(f"{directory}/ceph")
     return [cluster for cluster in clusters if only in (None, cluster.kind)]
 
 

@@ -19,19 +19,18 @@ CAUSES = {
     "other safepoint": ["jdk.ExecuteVMOperation"],
     "task or timer on the reactor": [f"{NETTY}.NettyReactor$GuardedTask::run"],
     "messages on the reactor": [f"{NETTY}.NettyLink::channelRead"],
-    "flush of RocksDB": [f"{JOURNAL}.JournalWriter::switchIfFull"],
-    "write to RocksDB": [f"{JOURNAL}.JournalWriter::apply"],
+    "flush of RocksDB": [f"{JOURNAL}.JournalWriter::switchFiles"],
+    "wait for a checkpoint": [f"{JOURNAL}.JournalCommitter::awaitCheckpoint"],
     "journal write during a write-back": [],
     "journal write": [f"{JOURNAL}.Journal::append"],
     "write-back": ["io.spirula.osd.store.disk.BlockIo::write", "io.spirula.osd.store.disk.BlockIo::sync"],
+    "checkpoint": [f"{JOURNAL}.CheckpointWriter::write"],
     "compiler": ["jdk.Compilation"],
 }
 SOURCES = {source: cause for cause, sources in CAUSES.items() for source in sources}
 CLIENT, UNKNOWN = "client started it late", "none of these"
 # The share of an operation's latency that a cause must cover.
 SHARE = 0.4
-
-Operation = collections.namedtuple("Operation", "due started ended")  # The times are seconds since 1970.
 
 
 class Recording:

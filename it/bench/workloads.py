@@ -1,4 +1,5 @@
 """The loads of `rados bench`, fio and librados that several benchmarks put on a cluster, and their results."""
+import collections
 import json
 import os
 import re
@@ -33,6 +34,8 @@ WORK = {
 # writes faster would have to read from a larger set, with fewer hits in its caches.
 READ_OBJECTS = 20_000
 filled = set()  # The clusters that have these objects.
+# What a client measured. `refused` counts the answers with an error, which are not among the operations.
+LoadResult = collections.namedtuple("LoadResult", "operations seconds p999_ms client_cpu_seconds refused", defaults=[0])
 
 
 def bench(cluster, seconds, words, pool=POOL):
@@ -80,12 +83,16 @@ def compare(rounds):
     tables.show(head, (row(name, *sides) for name, sides in rounds.items()))
 
 
+def fio_job(*words, **options):
+    """Runs one job of fio, and returns its report. The options are those of `run`."""
+    text = run("fio", "--name=bench", "--output-format=json", *words, **options)
+    return json.loads(text[text.index("{") :])["jobs"][0]
+
+
 def fio(cluster, *words):
     """Runs fio's `rados` engine on 64 objects of 4 MiB, and returns its report."""
     where = [f"--conf={cluster.conf}", f"--pool={POOL}", "--clientname=admin"]
-    objects = ["--nrfiles=64", "--filesize=4m", "--size=256m"]
-    text = run("fio", "--name=parts", "--ioengine=rados", "--output-format=json", *where, *objects, *words)
-    return json.loads(text[text.index("{") :])["jobs"][0]
+    return fio_job("--ioengine=rados", *where, "--nrfiles=64", "--filesize=4m", "--size=256m", *words)
 
 
 def fill_for_parts(cluster):

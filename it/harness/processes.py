@@ -57,6 +57,11 @@ def used_cpu_seconds(pid):
     return sum(map(int, stat_fields(pid)[11:13])) / os.sysconf("SC_CLK_TCK")
 
 
+def children_cpu_seconds():
+    """Returns the user and system time of all child processes that have ended."""
+    return sum(os.times()[2:4])
+
+
 def resident_mib(pid):
     with open(f"/proc/{pid}/statm") as f:
         return int(f.read().split()[1]) * os.sysconf("SC_PAGE_SIZE") >> 20

@@ -1,11 +1,16 @@
 """A cluster of upstream Ceph's daemons, for comparisons with Spirula."""
+import glob
 import os
 import shutil
 import signal
+import subprocess
+import sys
 import time
 import uuid
 
+from .checks import expect
 from .local_cluster import LocalCluster
+from .paths import CHECKOUT
 from .ports import free_port
 from .processes import run
 
@@ -21,9 +26,28 @@ AS_ON_SSD = {
     "osd recovery max active hdd": 10,
 }
 
+SUITE, RELEASE_VARIABLE = "forky", "SPIRULA_CEPH_RELEASE"
+
+
+def enter_release(*packages):
+    """Starts this program again with the Ceph of Debian's suite forky in place of the host's. Needs root.
+
+    The first call installs that Ceph, and each call those of Debian's packages that are missing. The environment
+    variable SPIRULA_CEPH_RELEASE names another directory of `it/system/ceph-release`, or, if empty, the host's Ceph.
+    """
+    root = os.environ.get(RELEASE_VARIABLE, f"{CHECKOUT}/it/system/target/ceph/{SUITE}")
+    if not root:
+        print(run("ceph", "--version"), end="", flush=True)
+        return
+    script = f"{CHECKOUT}/it/system/ceph-release"
+    expect(subprocess.call([script, "make", root, SUITE]) == 0, f"Ceph cannot be installed in {root}")
+    if missing := [name for name in packages if not glob.glob(f"{root}/var/lib/dpkg/info/{name}[.:]*list")]:
+        expect(subprocess.call([script, "add", root, *missing]) == 0, f"{missing} cannot be installed in {root}")
+    os.execve(script, [script, "run", root, *sys.argv], os.environ | {RELEASE_VARIABLE: ""})
+
 
 class CephCluster(LocalCluster):
-    """One monitor, one manager and some OSDs of the Ceph on the PATH, with cephx and pools of size 3.
+    """One monitor, one manager and some OSDs of the Ceph on the PATH, with cephx, pools of size 3 and `AS_ON_SSD`.
 
     `settings` and `osd_settings` add to the sections [global] and [osd] of ceph.conf, or replace their values.
     """
@@ -83,7 +107,10 @@ class CephCluster(LocalCluster):
             "mon data avail crit": 1,
             **({} if self.msgr1 else {"ms bind msgr1": "false"}),
         }
-        osd = {"bluestore block size": 20 << 30, "osd memory target": 2 << 30}
+        osd = {"bluestore block size": 20 << 30, "osd memory target": 2 << 30, **AS_ON_SSD}
+        # The default of Debian's Ceph 20.2.4 is a relative path, with which its OSDs find no object class.
+        classes = run("ceph-conf", "-c", "/dev/null", "--show-config-value", "osd_class_dir")
+        osd["osd class dir"] = os.path.join("/", classes.strip())
         for section, values in (("global", common | self.settings), ("osd", osd | self.osd_settings)):
             self.configure(f"[{section}]\n" + "".join(f"{name} = {value}\n" for name, value in values.items()))
 
