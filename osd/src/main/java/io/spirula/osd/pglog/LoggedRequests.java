@@ -92,6 +92,12 @@ final class LoggedRequests {
         return copied.get(request);
     }
 
+    /** Returns whether there is a result for the request of this very entry. */
+    boolean has(PgLogEntry entry) {
+        int index = indexOf(entry.reqId());
+        return index >= 0 && results.version(index).equals(entry.version());
+    }
+
     boolean contains(ReqId request) {
         return indexOf(request) >= 0;
     }

@@ -81,6 +81,9 @@ public final class PgLog {
 
     private static final long EXTRA_BYTES_MIN = 256 << 10;
 
+    /** The most trimmed entries that stay stored for older dups, beyond twice the dups. It exceeds any page. */
+    private static final int PINNED_ENTRIES_MAX = 1000;
+
     private static final int COPIED_REQUESTS_MAX = 10;
 
     private final PgMetaObject meta;
@@ -315,6 +318,12 @@ public final class PgLog {
      */
     private void dropPages() {
         EVersion needed = listedDups < requests.dupCount() ? requests.dupVersion(listedDups) : tail;
+        // Entries without requests, such as those of snap trimming, replace no dups. A list frees their pages.
+        if (tail.version() - needed.version() > 2L * limits.get().maxDups + PINNED_ENTRIES_MAX
+                && tail.compareTo(listedUpTo) > 0) {
+            storeDupsAsList();
+            needed = tail;
+        }
         if (needed.compareTo(firstPage) > 0) {
             meta.removeRange(key(firstPage), key(needed));
             firstPage = needed;
@@ -353,10 +362,14 @@ public final class PgLog {
         meta.removeRange(PAGE_PREFIX, PAGES_END);
         firstPage = EVersion.ZERO;
         listedUpTo = size() == 0 ? EVersion.ZERO : entries.version(size() - 1);
-        listedDups = requests.dupCount();
         storeList(ENTRY_LIST_KEY, size(), entries.encodeList(size()));
-        storeList(DUP_LIST_KEY, listedDups, requests.encodeDups());
+        storeDupsAsList();
         meta.put(TAIL_KEY, EVersion.CODEC.toBytes(tail));
+    }
+
+    private void storeDupsAsList() {
+        listedDups = requests.dupCount();
+        storeList(DUP_LIST_KEY, listedDups, requests.encodeDups());
     }
 
     private void storeList(Bytes key, int count, Bytes list) {
@@ -544,8 +557,13 @@ public final class PgLog {
             Bytes encoded = in.structBytes();
             PgLogEntry entry = PgLogEntry.CODEC.fromBytes(encoded);
             last = entry.version();
-            boolean isLongAndTrimmed = last.compareTo(tail) <= 0 && encoded.size() > ORDINARY_ENTRY_BYTES;
-            add(entry, isLongAndTrimmed ? PgLogEntry.CODEC.toBytes(shortened(entry)) : encoded);
+            if (last.compareTo(tail) > 0) {
+                add(entry, encoded);
+            } else if (!requests.has(entry)) { // The list of dups may have it.
+                add(
+                        entry,
+                        encoded.size() > ORDINARY_ENTRY_BYTES ? PgLogEntry.CODEC.toBytes(shortened(entry)) : encoded);
+            }
         }
         return last;
     }

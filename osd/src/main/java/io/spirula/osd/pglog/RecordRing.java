@@ -27,6 +27,7 @@ final class RecordRing<T> {
     private static final int MAX_SPARE_PAGES = 2;
     private static final int MAX_SPARE_PAGE_BYTES = 32 << 10;
     private static final long[] NO_BUCKETS = {};
+    private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private static final class Page {
         byte[] bytes;
@@ -54,6 +55,9 @@ final class RecordRing<T> {
     private long[] buckets = NO_BUCKETS;
 
     private long indexedEnd;
+
+    /** The seed of the hash. It affects no result, so it need not be deterministic. */
+    private final long seed = System.identityHashCode(this) * MULTIPLIER;
 
     RecordRing(Codec<T> codec, int keyOffset) {
         this.codec = codec;
@@ -178,8 +182,14 @@ final class RecordRing<T> {
         }
     }
 
+    /** Clients choose the keys, so the hash has a seed. That would not keep them from making CRCs collide. */
     private int bucket(Bytes key) {
-        return key.crc32c(-1) & buckets.length - 1;
+        long hash = seed;
+        for (Decoder in = new Decoder(key); in.hasRemaining(); ) {
+            long word = hash ^ (in.remaining() >= Long.BYTES ? in.u64() : in.u8());
+            hash = word * MULTIPLIER ^ Math.unsignedMultiplyHigh(word, MULTIPLIER);
+        }
+        return (int) hash & buckets.length - 1;
     }
 
     private Bytes key(long number) {

@@ -10,20 +10,37 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Attributes of an object in Ceph's map encoding, with their names in ascending order. The primary encodes the
  * attributes that a write sets. If the object has no others, these bytes go unchanged into the onodes of all replicas.
  */
-public record EncodedAttributes(Bytes encoded) {
+public final class EncodedAttributes {
     public static final EncodedAttributes EMPTY = of(Collections.emptySortedMap());
 
-    /** The largest encoding whose values are handed out as slices. A slice keeps the whole encoding in memory. */
+    /** The largest array whose values are handed out as slices. A slice keeps the whole array in memory. */
     private static final int SLICED_BYTES_MAX = 4096;
 
     private static final int LENGTH_BYTES = Integer.BYTES;
     private static final VarHandle U32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /** The most attributes that a lookup compares one by one. */
+    private static final int UNINDEXED_MAX = 16;
+
+    private final Bytes encoded;
+    /** The position of each name, once a lookup among many attributes has needed them. */
+    private volatile int @Nullable [] names;
+
+    /** Wraps an encoding that is known to be valid. */
+    public EncodedAttributes(Bytes encoded) {
+        this.encoded = encoded;
+    }
+
+    public Bytes encoded() {
+        return encoded;
+    }
 
     public static EncodedAttributes of(SortedMap<Bytes, Bytes> attributes) {
         return new EncodedAttributes(OmapPairs.of(attributes).encoded());
@@ -46,12 +63,31 @@ public record EncodedAttributes(Bytes encoded) {
 
     /** Returns the value of an attribute, or null if there is none. */
     public @Nullable Bytes get(Bytes name) {
-        byte[] wanted = name.backingArray();
-        int from = name.backingOffset();
+        if (count() > UNINDEXED_MAX) {
+            return search(name);
+        }
         for (int at = first(); at < end(); at = next(at)) {
-            if (Arrays.equals(encoded.backingArray(), at + LENGTH_BYTES, after(at), wanted, from, from + name.size())) {
+            if (compareName(at, name) == 0) {
                 return field(after(at));
             }
+        }
+        return null;
+    }
+
+    private @Nullable Bytes search(Bytes name) {
+        int[] index = names;
+        if (index == null) {
+            index = IntStream.iterate(first(), at -> at < end(), this::next).toArray();
+            names = index;
+        }
+        for (int low = 0, high = index.length; low < high; ) {
+            int middle = low + high >>> 1;
+            int order = compareName(index[middle], name);
+            if (order == 0) {
+                return field(after(index[middle]));
+            }
+            low = order < 0 ? middle + 1 : low;
+            high = order < 0 ? high : middle;
         }
         return null;
     }
@@ -86,7 +122,11 @@ public record EncodedAttributes(Bytes encoded) {
 
     /** Returns the {@linkplain ObjectStore#weight heap size} in bytes that the attributes take when decoded. */
     public long weight() {
-        return size() + (ObjectStore.PAIR_BYTES - 2L * LENGTH_BYTES) * length(encoded.backingOffset());
+        return size() + (ObjectStore.PAIR_BYTES - 2L * LENGTH_BYTES) * count();
+    }
+
+    private int count() {
+        return length(encoded.backingOffset());
     }
 
     // The following methods use positions in the backing array. A field is a name or a value, with its length.
@@ -113,7 +153,13 @@ public record EncodedAttributes(Bytes encoded) {
 
     private Bytes field(int at) {
         Bytes slice = Bytes.wrap(encoded.backingArray(), at + LENGTH_BYTES, length(at));
-        return encoded.size() > SLICED_BYTES_MAX ? slice.compact() : slice;
+        return encoded.backingArray().length > SLICED_BYTES_MAX ? slice.compact() : slice;
+    }
+
+    private int compareName(int at, Bytes name) {
+        int from = name.backingOffset();
+        return Arrays.compareUnsigned(
+                encoded.backingArray(), at + LENGTH_BYTES, after(at), name.backingArray(), from, from + name.size());
     }
 
     private int compareName(int at, EncodedAttributes others, int theirs) {
@@ -125,6 +171,16 @@ public record EncodedAttributes(Bytes encoded) {
                 other,
                 theirs + LENGTH_BYTES,
                 others.after(theirs));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object o) {
+        return o instanceof EncodedAttributes other && encoded.equals(other.encoded);
+    }
+
+    @Override
+    public int hashCode() {
+        return encoded.hashCode();
     }
 
     @Override

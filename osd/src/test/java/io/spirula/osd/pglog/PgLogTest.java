@@ -232,6 +232,25 @@ class PgLogTest {
     }
 
     @Test
+    void anOldDupDoesNotKeepTheLaterEntriesWithoutRequestsStored() {
+        MemoryStore store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
+        store.submit(new Transaction().add(new Transaction.CreateCollection(meta.collection())), () -> {});
+        for (int i = 1; i <= 5000; i++) {
+            log.append(entry(object("o" + i), v(1, i), EVersion.ZERO, i % 2500 == 1 ? request(i) : ReqId.NONE));
+            log.trim(log.trimTarget(log.head()));
+            Transaction transaction = new Transaction();
+            meta.writeTo(transaction);
+            store.submit(transaction, () -> {});
+        }
+
+        assertThat(store.omap(meta.collection(), meta.object(), null, 5000)).hasSizeLessThan(1100);
+        PgLog again = reread(store, PG, log.head(), new MissingSet(null));
+        assertThat(again.entries()).isEqualTo(log.entries());
+        assertThat(again.dupCount()).isEqualTo(2);
+        assertThat(again.resultOf(request(1))).isNotNull().isEqualTo(log.resultOf(request(1)));
+    }
+
+    @Test
     void limitsThatChangeCountFromTheNextTrimOn() {
         for (int i = 1; i <= 14; i++) {
             write(1, i, "o" + i);

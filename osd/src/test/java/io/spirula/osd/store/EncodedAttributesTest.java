@@ -8,6 +8,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,33 @@ class EncodedAttributesTest {
             assertThat(encoded.hasAllNamesOf(EncodedAttributes.of(other)))
                     .isEqualTo(map.keySet().containsAll(other.keySet()));
         }
+    }
+
+    @Test
+    void manyAttributesAreFoundByTheirIndex() {
+        TreeMap<Bytes, Bytes> map = new TreeMap<>();
+        for (int i = 0; i < 2000; i += 2) {
+            map.put(Bytes.of("_" + i), Bytes.of("value " + i));
+        }
+        EncodedAttributes encoded = EncodedAttributes.of(map);
+
+        for (int i = -1; i <= 2000; i++) {
+            assertThat(encoded.get(Bytes.of("_" + i))).isEqualTo(map.get(Bytes.of("_" + i)));
+        }
+    }
+
+    @Test
+    void aValueDoesNotKeepALargeRecordInMemory() {
+        Bytes attributes = EncodedAttributes.of(new TreeMap<>(Map.of(Bytes.of("_"), Bytes.of("info"))))
+                .encoded();
+        Bytes record = new Encoder().raw(attributes).raw(Bytes.zeros(1 << 20)).toBytes();
+
+        Bytes value = EncodedAttributes.decode(new Decoder(record))
+                .toMap()
+                .firstEntry()
+                .getValue();
+
+        assertThat(value.backingArray().length).isEqualTo(4);
     }
 
     @ParameterizedTest

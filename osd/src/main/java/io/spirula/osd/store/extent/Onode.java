@@ -324,7 +324,8 @@ public final class Onode {
         for (int left = (flags & HOLES) != 0 ? in.u8() : 0; left > 0; left--) {
             onode.holes = onode.holes.plus(in.u32(), in.u32());
         }
-        onode.attributes = EncodedAttributes.decode(in);
+        EncodedAttributes attributes = EncodedAttributes.decode(in);
+        onode.attributes = copies ? attributes.compact() : attributes;
         return onode;
     }
 

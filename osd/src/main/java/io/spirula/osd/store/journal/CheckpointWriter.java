@@ -67,6 +67,8 @@ final class CheckpointWriter {
     private final Map<Long, OpenPage> pages = new LinkedHashMap<>();
 
     private Iterator<Supplier<Bytes>> patchResults = Collections.emptyIterator();
+    /** Whether the batch has the results of its patches. If it lacks some of them, the checkpoint fails. */
+    private boolean hasPatchResults;
 
     CheckpointWriter(KeyValueDatabase db) {
         this.db = db;
@@ -79,6 +81,7 @@ final class CheckpointWriter {
      */
     void write(KeyValueBatch changes) {
         patchResults = changes.patchResults().iterator();
+        hasPatchResults = patchResults.hasNext();
         out.expect(0, changes.size());
         changes.forEach(this::add);
         pages.values().forEach(this::close);
@@ -146,7 +149,7 @@ final class CheckpointWriter {
     }
 
     private void patch(Key key, Bytes patch) {
-        if (patchResults.hasNext()) {
+        if (hasPatchResults) {
             Supplier<Bytes> result = patchResults.next();
             latest.put(key, () -> ChecksummedValues.withChecksum(result.get()));
             return;
@@ -162,17 +165,22 @@ final class CheckpointWriter {
         }
     }
 
+    /**
+     * Returns a stored value, or null if it is missing or damaged.
+     *
+     * @throws StoreException at any other error, so that a later replay can still apply the patch
+     */
     private @Nullable Bytes read(Key key) {
-        for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 byte[] value = db.find(key.family, key.bytes.toArray());
                 return value == null ? null : Bytes.wrap(value);
             } catch (StoreException e) {
-                if (e.kind() == StoreException.Kind.NO_DESCRIPTORS) {
-                    throw e;
+                if (attempt == READ_ATTEMPTS) {
+                    e.requireDamage();
+                    return null;
                 }
             }
         }
-        return null;
     }
 }

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * completions on the reactor, in the order of submission. Direct writes are made durable first, so a record never
  * refers to data that a crash could lose.
  *
- * <p>The database gets a checkpoint when enough metadata has accumulated or a read needs it. Another thread writes it,
- * so that it delays no commit.
+ * <p>The database gets a checkpoint when enough metadata has accumulated or a read needs it. Another thread writes it
+ * while the commits go on. They wait for it only at a switch of the journal's files, if the checkpoints fall behind, or
+ * if they change a client's omap.
  */
 public final class JournalCommitter {
     /** The size in bytes from which further transactions go to the next record of the journal. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The threads of a store on real disks. */
 final class StoreThreads implements IoWorkers {
-    /** The number of writer threads: two for direct writes, one for the write-back, and one for checkpoints. */
+    /** The number of writer threads. Two are left for direct writes during a write-back and a checkpoint. */
     private static final int WRITERS = 4;
 
     /** The number of reads that can run at the same time. Idle threads end. */

@@ -1,15 +1,19 @@
 package io.spirula.osd.store.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.osd.store.LogPage;
+import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.kv.ChecksummedValues;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueBatch;
+import io.spirula.osd.store.kv.KeyValueDatabase;
 import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import io.spirula.osd.store.simulated.SimulatedDatabase;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -117,6 +121,22 @@ class CheckpointWriterTest {
         patch(4, "3333", "");
         replay();
         assertThat(checked()).isEqualTo("111133332222");
+    }
+
+    @Test
+    void aReplayFailsIfItCannotReadTheValueOfAPatch() {
+        KeyValueDatabase unreadable = (KeyValueDatabase) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {KeyValueDatabase.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("find")) {
+                        throw new StoreException(StoreException.Kind.IO, "the disk does not answer");
+                    }
+                    return method.invoke(db, arguments);
+                });
+        patch(0, "1111", "");
+        KeyValueBatch read = new KeyValueBatch(64);
+        read.addAll(changes.bytes());
+
+        assertThatThrownBy(() -> new CheckpointWriter(unreadable).write(read)).isInstanceOf(StoreException.class);
     }
 
     @Test
