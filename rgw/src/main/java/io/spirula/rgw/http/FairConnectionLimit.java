@@ -23,6 +23,9 @@ final class FairConnectionLimit<C> {
     /** A host can use any address of its IPv6 network, so only the first 64 bits count. */
     private static final int PREFIX_BYTES = 8;
 
+    /** The number of connections that an eviction looks at, because all reactors wait meanwhile. */
+    private static final int SEARCHED_MAX = 512;
+
     private final int max;
     private final Predicate<C> idle;
     private final Predicate<C> silent;
@@ -72,11 +75,16 @@ final class FairConnectionLimit<C> {
         return shares.values().stream()
                 .filter(share -> share.size() == largest.size() && !share.contains(added))
                 .flatMap(Set::stream)
+                .limit(SEARCHED_MAX)
                 .filter(idle)
                 .findFirst()
                 .orElseGet(() -> largest.size() > own.size()
                         ? largest.getLast()
-                        : own.stream().filter(silent).findFirst().orElse(added));
+                        : own.stream()
+                                .limit(SEARCHED_MAX)
+                                .filter(silent)
+                                .findFirst()
+                                .orElse(added));
     }
 
     /** Counts a connection against an authenticated user instead of its previous user or address. */

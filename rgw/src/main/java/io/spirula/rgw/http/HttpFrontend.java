@@ -58,10 +58,13 @@ public final class HttpFrontend implements AutoCloseable {
         /** The heap that a process needs for each connection. An idle connection takes far less. */
         private static final long HEAP_BYTES_PER_CONNECTION = 128 << 10;
 
-        /** Returns the limits that suit a process. Half of its file descriptors are left for the store. */
+        /**
+         * Returns the limits that suit a process. A third of its file descriptors leaves room for a second port and the
+         * store.
+         */
         public static Limits of(long heapBytes, long fileDescriptors) {
             long byHeap = Math.max(DEFAULT.maxConnections, heapBytes / HEAP_BYTES_PER_CONNECTION);
-            return new Limits(DEFAULT.idleTimeout, (int) Math.min(byHeap, fileDescriptors / 2));
+            return new Limits(DEFAULT.idleTimeout, (int) Math.min(byHeap, fileDescriptors / 3));
         }
     }
 

@@ -84,7 +84,8 @@ final class ResponseWriter {
         } else if (old) {
             first.headers().set("Connection", "keep-alive");
         }
-        if (empty) {
+        // The client of a request that had to wait may have left. Then the write fails, and no data is read in vain.
+        if (empty || !context.channel().isActive()) {
             response.body().close();
             return done(write(first));
         }

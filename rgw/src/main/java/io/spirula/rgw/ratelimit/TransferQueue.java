@@ -11,19 +11,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Starts one user's uploads and downloads in their order, while not too many others keep the gateway busy. If all ran
- * at once, their buffers would have to be small, and an overloaded gateway would lose most of its throughput.
+ * Starts one user's uploads or downloads in their order, while not too many others keep the gateway busy. If all ran at
+ * once, their buffers would have to be small, and an overloaded gateway would lose most of its throughput.
  *
- * <p>A transfer stops counting once its client has made it wait, or once it has run for some seconds. So neither slow
- * clients nor large objects hold up the queue. {@link RequestMemoryBudget} bounds its length. Reactor only.
+ * <p>A transfer stops counting once it has waited for its client for a while, is stuck in the store, or has run for
+ * some seconds. So neither slow clients, nor an unavailable placement group, nor large objects hold up the queue.
+ * {@link RequestMemoryBudget} bounds its length. Reactor only.
  */
 public final class TransferQueue {
     /** The most bytes for which one transfer counts. Larger objects need no larger buffers. */
     private static final long WEIGHT_BYTES_MAX = 4 << 20;
 
-    private static final Duration CLIENT_WAIT_MAX = Duration.ofMillis(50);
+    private static final Duration CLIENT_WAITS_MAX = Duration.ofMillis(100);
+    private static final Duration STORE_WAIT_MAX = Duration.ofMillis(500);
     private static final Duration COUNTED_MAX = Duration.ofSeconds(5);
-    private static final Duration QUEUED_MAX = Duration.ofSeconds(10);
+    /** Together with a wait for memory, this is shorter than the response timeout of the AWS SDKs. */
+    private static final Duration QUEUED_MAX = Duration.ofSeconds(8);
+
+    private static final Duration CHECK_PAUSE = Duration.ofMillis(25);
 
     private final Reactor reactor;
     private final long limitBytes;
@@ -50,16 +55,24 @@ public final class TransferQueue {
         private long sinceNanos;
 
         private boolean waitsForClient;
-        private long clientWaitSinceNanos;
+        /** The time at which the current wait, for the client or for the store, has begun. */
+        private long waitSinceNanos;
+        /** The total of the waits for the client that have ended. */
+        private long clientNanos;
 
         private Transfer() {}
 
         /**
-         * Completes when the transfer may start, or fails with SlowDown after ten seconds. After a start, the caller
-         * must call {@link #end}.
+         * Completes when the transfer may start, or fails with SlowDown after some seconds. After a start, the caller
+         * must call {@link #end}. A further call has the result of the first.
+         *
+         * @param lengthBytes positive, or -1 if the length is not known
          */
         public CompletableFuture<Boolean> start(long lengthBytes) {
-            weightBytes = Math.min(lengthBytes, WEIGHT_BYTES_MAX);
+            if (weightBytes > 0) {
+                return turn;
+            }
+            weightBytes = lengthBytes < 0 ? WEIGHT_BYTES_MAX : Math.min(lengthBytes, WEIGHT_BYTES_MAX);
             sinceNanos = now();
             if (queued.isEmpty() && countedBytes < limitBytes) {
                 count(this);
@@ -75,8 +88,10 @@ public final class TransferQueue {
 
         /** Records whether the next step is the client's: to send more data, or to take what has been read. */
         public void waitsForClient(boolean waits) {
+            long now = now();
+            clientNanos += waitsForClient ? now - waitSinceNanos : 0;
             waitsForClient = waits;
-            clientWaitSinceNanos = now();
+            waitSinceNanos = now;
         }
 
         /** Makes room for other transfers. May be called more than once, and without a start. */
@@ -89,12 +104,14 @@ public final class TransferQueue {
 
         private boolean hasStoppedCounting() {
             return hasPassed(COUNTED_MAX, sinceNanos)
-                    || waitsForClient && hasPassed(CLIENT_WAIT_MAX, clientWaitSinceNanos);
+                    || clientNanos + (waitsForClient ? now() - waitSinceNanos : 0) >= CLIENT_WAITS_MAX.toNanos()
+                    || hasPassed(STORE_WAIT_MAX, waitSinceNanos);
         }
     }
 
     private void count(Transfer transfer) {
         transfer.sinceNanos = now();
+        transfer.waitSinceNanos = transfer.sinceNanos;
         counted.add(transfer);
         countedBytes += transfer.weightBytes;
     }
@@ -119,7 +136,7 @@ public final class TransferQueue {
         }
         isCheckScheduled = !queued.isEmpty();
         if (isCheckScheduled) {
-            reactor.schedule(CLIENT_WAIT_MAX.dividedBy(2), this::check);
+            reactor.schedule(CHECK_PAUSE, this::check);
         }
     }
 

@@ -60,7 +60,8 @@ final class AdmissionControl {
             RequestMemoryBudget.UserMemoryAccount waiting,
             RequestMemoryBudget.UserMemoryAccount spare,
             RequestBodyBudget documents,
-            TransferQueue transfers) {}
+            TransferQueue uploads,
+            TransferQueue downloads) {}
 
     /**
      * The memory budgets for either authenticated or anonymous requests.
@@ -81,12 +82,25 @@ final class AdmissionControl {
     record AdmittedRequest(
             UserQueueAndBudgets share,
             RequestMemoryBudget.RequestMemoryReservation lease,
-            TransferQueue.Transfer transfer) {
+            TransferQueue.Transfer transfer,
+            boolean isDownload) {
         /** Returns a view of the request's body whose pieces arrive in the user's time slices. */
         ByteSource receive(ByteSource body) {
             return body.through(piece -> {
                 transfer.waitsForClient(true);
                 return share.lane.resume(piece.whenComplete((_, _) -> transfer.waitsForClient(false)));
+            });
+        }
+
+        /** Returns a response when the download of its object may start, or fails with SlowDown. */
+        CompletableFuture<Response> queue(Response response) {
+            if (!isDownload || isShort(response)) {
+                return CompletableFuture.completedFuture(response);
+            }
+            return transfer.start(response.length()).thenApply(_ -> response).whenComplete((_, error) -> {
+                if (error != null) {
+                    response.body().close();
+                }
             });
         }
 
@@ -181,6 +195,7 @@ final class AdmissionControl {
                         pool.waiting.newAccount(),
                         pool.spare.newAccount(),
                         new RequestBodyBudget(heapBytes),
+                        new TransferQueue(reactor, heapBytes / 16),
                         new TransferQueue(reactor, heapBytes / 16)));
         if (sender.user() != null || !target.isService()) { // A proxy's health checks are not contention.
             share.lane.compete();
@@ -189,18 +204,18 @@ final class AdmissionControl {
         boolean isDocument = workBytes > 0;
         return reserve(share, sender.request().headBytes() + bytes(signer), workBytes)
                 .thenCompose(lease -> {
-                    AdmittedRequest ticket = new AdmittedRequest(share, lease, share.transfers.newTransfer());
+                    boolean isRead = sender.request().isRead();
+                    TransferQueue.Transfer transfer = (isRead ? share.downloads : share.uploads).newTransfer();
+                    AdmittedRequest ticket = new AdmittedRequest(share, lease, transfer, isRead && !isDocument);
                     Supplier<CompletableFuture<Response>> execute =
                             () -> share.lane.run(() -> work.apply(ticket).thenApply(ticket::count));
-                    CompletableFuture<Response> answer;
-                    if (isDocument) {
-                        answer = execute.get();
-                    } else if (sender.request().isRead()) {
-                        answer = execute.get().thenCompose(response -> queueDownload(response, ticket));
-                    } else {
-                        answer = queueUpload(sender.length(), ticket, execute);
-                    }
-                    return answer.exceptionallyCompose(error -> delay(share, error))
+                    return (!isDocument && isLongUpload(sender)
+                                    ? transfer.start(sender.length()).thenCompose(_ -> execute.get())
+                                    : execute.get())
+                            .exceptionallyCompose(error -> {
+                                transfer.end();
+                                return delay(share, error);
+                            })
                             .whenComplete((_, error) -> {
                                 if (error != null) {
                                     ticket.release();
@@ -210,25 +225,10 @@ final class AdmissionControl {
                 });
     }
 
-    private static CompletableFuture<Response> queueUpload(
-            long lengthBytes, AdmittedRequest ticket, Supplier<CompletableFuture<Response>> execute) {
-        return lengthBytes <= SHORT_ANSWER_BYTES
-                ? execute.get()
-                : ticket.transfer.start(lengthBytes).thenCompose(_ -> execute.get());
-    }
-
-    private static CompletableFuture<Response> queueDownload(Response response, AdmittedRequest ticket) {
-        if (isShort(response)) {
-            return CompletableFuture.completedFuture(response);
-        }
-        return ticket.transfer
-                .start(Math.max(0, response.length()))
-                .thenApply(_ -> response)
-                .whenComplete((_, error) -> {
-                    if (error != null) {
-                        response.body().close();
-                    }
-                });
+    private static boolean isLongUpload(AuthenticatedRequest sender) {
+        return sender.length() < 0
+                ? sender.request().method().equals("PUT")
+                : sender.length() > SHORT_ANSWER_BYTES && !sender.request().isRead();
     }
 
     private static boolean isShort(Response response) {

@@ -270,13 +270,18 @@ public final class S3Service {
         return admit(sender, addressed, meter, (caller, ticket) -> {
             RequestTarget target = address.apply(targetParser.target(sender.request(), caller.tenant()));
             Route route = find.apply(target);
-            return call(sender, caller, target, ticket).thenCompose(call -> Cors.added(call, run(call, route, meter)));
+            return call(sender, caller, target, ticket)
+                    .thenCompose(call -> Cors.added(call, run(call, route, meter, ticket)));
         });
     }
 
-    private CompletableFuture<Response> run(RequestContext call, Route route, RequestUsageMeter meter) {
+    private CompletableFuture<Response> run(
+            RequestContext call, Route route, RequestUsageMeter meter, AdmissionControl.AdmittedRequest ticket) {
         CompletableFuture<Response> result = log.record(
-                call, route.action(), Routes.subresource(call.query()), () -> runUnrecorded(call, route, meter));
+                call,
+                route.action(),
+                Routes.subresource(call.query()),
+                () -> runUnrecorded(call, route, meter).thenCompose(ticket::queue));
         return call.keepAlive()
                 .answer(
                         result.whenComplete((response, error) -> call.memory().release()),
@@ -377,7 +382,8 @@ public final class S3Service {
                 target.withKey(Bytes.of("/" + key)),
                 meter,
                 (caller, ticket) -> call(visitor, caller, target, ticket)
-                        .thenCompose(call -> Cors.added(call, Website.visit(call, page -> run(page, PAGE, meter)))));
+                        .thenCompose(call ->
+                                Cors.added(call, Website.visit(call, page -> run(page, PAGE, meter, ticket)))));
     }
 
     /** Handles a CORS preflight (OPTIONS) request, which is never signed. */

@@ -251,7 +251,7 @@ class HttpFrontendTest {
     void theConnectionLimitFollowsTheHeapAndTheFileDescriptors() {
         assertThat(HttpFrontend.Limits.of(256L << 20, 1 << 20).maxConnections()).isEqualTo(4096);
         assertThat(HttpFrontend.Limits.of(2L << 30, 1 << 20).maxConnections()).isEqualTo(16_384);
-        assertThat(HttpFrontend.Limits.of(2L << 30, 4096).maxConnections()).isEqualTo(2048);
+        assertThat(HttpFrontend.Limits.of(2L << 30, 6000).maxConnections()).isEqualTo(2000);
     }
 
     /** Proxies such as nginx speak this version unless they are told otherwise. */

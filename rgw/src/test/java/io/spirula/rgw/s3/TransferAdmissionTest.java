@@ -12,6 +12,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.store.VirtualReactor;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,17 +62,13 @@ class TransferAdmissionTest {
                 closedBodies++;
             }
         };
-        return send(
-                "alice",
-                "GET",
-                0,
-                _ -> CompletableFuture.completedFuture(new Response(200, new Headers(), body, LARGE)));
+        return send("alice", "GET", 0, ticket -> ticket.queue(new Response(200, new Headers(), body, LARGE)));
     }
 
     @Test
     void anUploadWaitsUntilAnotherOfItsUserHasEnded() {
         var answers = Stream.generate(() -> upload("alice", LARGE)).limit(6).toList();
-        reactor.advance(Duration.ofSeconds(1));
+        reactor.advance(Duration.ofMillis(400));
         assertThat(storing).hasSize(4);
 
         storing.getFirst().complete(Response.of(200));
@@ -80,7 +77,8 @@ class TransferAdmissionTest {
         assertThat(answers.getFirst()).isCompleted();
         assertThat(storing).hasSize(6);
 
-        assertThat(upload("alice", LARGE)).isNotDone();
+        assertThat(upload("alice", -1)).isNotDone();
+        assertThat(download(new CompletableFuture<>())).isCompleted();
         assertThat(upload("alice", 4096)).isNotDone();
         assertThat(upload("bob", LARGE)).isNotDone();
         assertThat(storing)
@@ -89,7 +87,7 @@ class TransferAdmissionTest {
     }
 
     @Test
-    void slowClientsHoldUpNoTransfer() {
+    void aClientThatDoesNotReadHoldsUpNoDownload() {
         for (int i = 0; i < 4; i++) {
             assertThat(download(CompletableFuture.completedFuture(Bytes.of("unsent")))
                             .join()
@@ -97,30 +95,41 @@ class TransferAdmissionTest {
                             .next())
                     .isCompleted();
         }
-        var silent = Stream.generate(() -> send(
-                        "alice",
-                        "PUT",
-                        LARGE,
-                        ticket -> ticket.receive(CompletableFuture::new).next().thenApply(_ -> Response.of(200))))
-                .limit(4)
-                .toList();
         var last = download(new CompletableFuture<>());
         assertThat(last).isNotDone();
 
         reactor.advance(Duration.ofMillis(150));
         assertThat(last).isCompleted();
-        assertThat(silent).noneMatch(CompletableFuture::isDone);
     }
 
     @Test
-    void longTransfersLetOthersStartAndTheRestGetSlowDown() {
+    void clientsThatSendSlowlyButSteadilyHoldUpNoUpload() {
+        ByteSource trickle =
+                () -> AsyncLoop.pause(reactor, Duration.ofMillis(10)).thenApply(_ -> Bytes.of("piece"));
+        for (int i = 0; i < 4; i++) {
+            assertThat(send("alice", "PUT", LARGE, ticket -> readForever(ticket.receive(trickle))))
+                    .isNotDone();
+        }
+        assertThat(upload("alice", LARGE)).isNotDone();
+        assertThat(storing).isEmpty();
+
+        reactor.advance(Duration.ofMillis(150));
+        assertThat(storing).hasSize(1);
+    }
+
+    private static CompletableFuture<Response> readForever(ByteSource body) {
+        return AsyncLoop.whileTrue(() -> body.next().thenApply(_ -> true)).thenApply(_ -> Response.of(200));
+    }
+
+    @Test
+    void transfersThatAreStuckInTheStoreLetOthersStartAndTheRestGetSlowDown() {
         var answers = Stream.generate(() -> download(new CompletableFuture<>()))
-                .limit(20)
+                .limit(100)
                 .toList();
-        reactor.advance(Duration.ofSeconds(6));
+        reactor.advance(Duration.ofMillis(600));
         assertThat(answers).filteredOn(CompletableFuture::isDone).hasSize(8);
 
-        reactor.advance(Duration.ofSeconds(5));
+        reactor.advance(Duration.ofSeconds(8));
         assertThat(answers.getLast().exceptionNow())
                 .isInstanceOfSatisfying(
                         S3Exception.class, e -> assertThat(e.error()).isEqualTo(S3Error.SLOW_DOWN));

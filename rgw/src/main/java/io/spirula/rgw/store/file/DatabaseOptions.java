@@ -8,10 +8,14 @@ import org.rocksdb.ChecksumType;
 import org.rocksdb.CompressionType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 
 /** The RocksDB options of a {@link MetadataDatabase}. */
 final class DatabaseOptions {
+    /** A file is compacted if half of any so many adjacent keys in it are deletions. */
+    private static final int DELETION_WINDOW = 32_768;
+
     private DatabaseOptions() {}
 
     /**
@@ -20,7 +24,7 @@ final class DatabaseOptions {
      * @param toleratesDamage whether to open damaged files, too. Nothing is compacted then, so that writes go on.
      */
     static Options of(Cache cache, NewFileListener listener, boolean toleratesDamage) {
-        return new Options()
+        Options options = new Options()
                 .setParanoidChecks(!toleratesDamage)
                 .setDisableAutoCompactions(toleratesDamage)
                 .setCreateIfMissing(true)
@@ -57,5 +61,10 @@ final class DatabaseOptions {
                         .setChecksumType(ChecksumType.kCRC32c)
                         .setEnableIndexCompression(false)
                         .setFilterPolicy(new BloomFilter(10)));
+        // A listing steps over each deleted key until a compaction has dropped it, so files with many get one at once.
+        options.setTablePropertiesCollectorFactory(
+                List.of(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        DELETION_WINDOW, DELETION_WINDOW / 2, 0)));
+        return options;
     }
 }
