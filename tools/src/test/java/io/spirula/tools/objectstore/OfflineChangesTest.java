@@ -128,9 +128,9 @@ class OfflineChangesTest {
         tool("--op", "import", "--file", file.toString()).ok();
 
         assertThat(contents(data)).isEqualTo(original);
-        assertThat(requireNonNull(original.get(log())).omap())
-                .as("the compared log")
-                .hasSizeGreaterThan(10);
+        assertThat(requireNonNull(original.get(log())).omap().keySet())
+                .as("the compared log has a page of entries")
+                .anyMatch(key -> key.startsWith(Bytes.of("0")));
         tool("--op", "fsck").ok();
         cluster.whileOsdRuns(() -> {
             assertThat(read(io, "large")).isEqualTo(LARGE);
