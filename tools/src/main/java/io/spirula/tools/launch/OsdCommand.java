@@ -2,7 +2,6 @@ package io.spirula.tools.launch;
 
 import io.spirula.common.types.EntityType;
 import io.spirula.osd.daemon.OsdMain;
-import io.spirula.osd.store.disk.HeapPretouch;
 
 /** The {@code ceph-osd} command. */
 public final class OsdCommand {

@@ -142,8 +142,8 @@ class DamagedDatabaseTest {
 
     private void zeroRecordAndLogEntries(int osd) throws IOException {
         assertThat(zero(osd, "objects", "name-200\\.")).as("the record").isPositive();
-        // Logs are compressed, so only the first name of each block can be found.
-        assertThat(zero(osd, "pglog", "name-2\\d\\d\\.")).as("log entries").isPositive();
+        // Logs are compressed, so only the first name of each page can be found.
+        assertThat(zero(osd, "pglog", "name-\\d+\\.")).as("log entries").isPositive();
     }
 
     /** Zeroes the sector with the first match in each table file of a column family. Returns the number of sectors. */

@@ -1,5 +1,6 @@
-package io.spirula.osd.store.disk;
+package io.spirula.tools.launch;
 
+import io.spirula.osd.store.disk.LinuxMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,11 +13,8 @@ import org.slf4j.LoggerFactory;
  * pages first, while all threads wait. A huge page can take several milliseconds: in a virtual machine, or if Linux has
  * to compact memory for it. The JVM's option AlwaysPreTouch would make idle OSDs large and their start slow.
  */
-public final class HeapPretouch {
+final class HeapPretouch {
     private static final Logger LOG = LoggerFactory.getLogger(HeapPretouch.class);
-
-    /** The advice that faults pages in without changing them. Linux has it since version 5.14. */
-    private static final long MADV_POPULATE_WRITE = 23;
 
     private static final long STEP_BYTES = 2 << 20;
     private static final Duration STEP_PAUSE = Duration.ofMillis(20);
@@ -25,7 +23,7 @@ public final class HeapPretouch {
     private HeapPretouch() {}
 
     /** Starts the thread that watches the heap for the life of the process. */
-    public static void start() {
+    static void start() {
         Thread.ofPlatform().name("heap-pretouch").daemon().start(HeapPretouch::watch);
     }
 
@@ -46,10 +44,6 @@ public final class HeapPretouch {
 
     /** Touches the mapping that has most of the heap. The JVM does not tell its address, but no other is that large. */
     private static void touch(long heapBytes) throws IOException, InterruptedException {
-        if (!LinuxFile.AVAILABLE) {
-            return;
-        }
-        long madvise = LinuxCalls.IS_ARM ? 233 : 28;
         for (String line : Files.readAllLines(Path.of("/proc/self/maps"))) {
             String[] fields = line.split("[- ]+", 3);
             long start = Long.parseUnsignedLong(fields[0], 16);
@@ -57,7 +51,7 @@ public final class HeapPretouch {
             if (fields[2].strip().equals("rw-p 00000000 00:00 0") && bytes > heapBytes * 3 / 4 && bytes <= heapBytes) {
                 for (long done = 0; done < bytes; done += STEP_BYTES) {
                     long length = Math.min(STEP_BYTES, bytes - done);
-                    if (LinuxCalls.syscall(madvise, start + done, length, MADV_POPULATE_WRITE, 0) != 0) {
+                    if (!LinuxMemory.populate(start + done, length)) {
                         return;
                     }
                     Thread.sleep(STEP_PAUSE);
