@@ -182,7 +182,7 @@ final class RecordRing<T> {
         }
     }
 
-    /** Clients choose the keys, so the hash has a seed. That would not keep them from making CRCs collide. */
+    /** Returns a key's bucket. Clients choose the keys, so the hash is seeded; CRCs collide under any seed. */
     private int bucket(Bytes key) {
         long hash = seed;
         for (Decoder in = new Decoder(key); in.hasRemaining(); ) {

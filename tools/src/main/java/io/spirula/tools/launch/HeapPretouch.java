@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has Linux provide the memory of the whole heap once half of it is in use. Otherwise the garbage collector touches new
- * pages first, while all threads wait. A huge page can take several milliseconds: in a virtual machine, or if Linux has
- * to compact memory for it. The JVM's option AlwaysPreTouch would make idle OSDs large and their start slow.
+ * Faults in the pages of the whole heap once half of it is in use. Otherwise the garbage collector touches new pages
+ * first, while all threads wait. A huge page can take several milliseconds: in a virtual machine, or if Linux has to
+ * compact memory for it. The JVM's option AlwaysPreTouch would make idle OSDs large and their start slow.
  */
 final class HeapPretouch {
     private static final Logger LOG = LoggerFactory.getLogger(HeapPretouch.class);

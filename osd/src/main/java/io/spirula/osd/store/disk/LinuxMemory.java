@@ -7,7 +7,7 @@ public final class LinuxMemory {
 
     private LinuxMemory() {}
 
-    /** Has Linux provide the pages of a mapped range now. Returns false if it cannot. */
+    /** Faults in the pages of a mapped range without changing them. Returns false if Linux cannot do that. */
     public static boolean populate(long address, long lengthBytes) {
         if (!LinuxFile.AVAILABLE) {
             return false;
