@@ -30,6 +30,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -207,13 +208,22 @@ class SlowDiskTest {
 
     @Test
     void anOmapThatIsNotInMemoryIsReadByAnotherThread() {
+        assertIsReadByAnotherThread(() -> store.omap(PG, SMALL, null, 10));
+    }
+
+    @Test
+    void omapValuesThatAreNotInMemoryAreReadByAnotherThread() {
+        assertIsReadByAnotherThread(() -> store.omapValues(PG, SMALL, List.of(A, NEW)));
+    }
+
+    /** Checks only one lookup, because the other thread fills the cache for a second one at any moment. */
+    private void assertIsReadByAnotherThread(Supplier<SortedMap<Bytes, Bytes>> omap) {
         assertThat(store.exists(PG, SMALL)).isTrue(); // the object's record is in memory now
         List<SortedMap<Bytes, Bytes>> seen = new ArrayList<>();
-        store.lookUp(() -> store.omap(PG, SMALL, null, 10), seen::add);
-        store.lookUp(() -> store.omapValues(PG, SMALL, List.of(A, NEW)), seen::add);
+        store.lookUp(omap, seen::add);
         assertThat(seen).isEmpty();
-        reactor.runUntil(() -> seen.size() == 2);
-        assertThat(seen).containsOnly(pairs(A, OLD));
+        reactor.runUntil(() -> !seen.isEmpty());
+        assertThat(seen).containsExactly(pairs(A, OLD));
     }
 
     @Test
