@@ -5,6 +5,7 @@ import static io.spirula.common.config.OsdConf.OSD_CLIENT_MESSAGE_CAP;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.MessengerOptions;
@@ -70,6 +71,7 @@ public final class SimOsd {
     private MemoryStore store;
     private OsdDaemon daemon;
     private Runnable beforeWrite = () -> {};
+    private DataBufferPool buffers = DataBufferPool.NONE;
 
     /**
      * Creates a simulated OSD with its host and its disk.
@@ -277,6 +279,11 @@ public final class SimOsd {
         host.simulation().after(LEAVE_NANOS, operator, end);
     }
 
+    /** Makes the OSD receive large data into a pool's buffers, from its next start on. */
+    void receiveDataInto(DataBufferPool pool) {
+        buffers = pool;
+    }
+
     private OsdDaemon run() {
         Config config = blueprint
                 .config(ClusterBlueprint.osdName(id))
@@ -288,7 +295,7 @@ public final class SimOsd {
                 host,
                 random,
                 real == null ? store : real.open(store, () -> beforeWrite.run(), this::leave),
-                network.messengers(host),
+                network.messengers(host).adjusted(options -> options.withLentData(buffers)),
                 clients.withHeldMax(clients.heldBytesMax(), Math.toIntExact(config.get(OSD_CLIENT_MESSAGE_CAP))),
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),

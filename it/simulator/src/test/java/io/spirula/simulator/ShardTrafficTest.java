@@ -3,6 +3,7 @@ package io.spirula.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.message.pg.OsdEcSubOpRead;
 import io.spirula.common.message.pg.OsdEcSubOpReadReply;
 import io.spirula.osd.store.memory.MemoryStore;
@@ -12,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,6 +117,28 @@ class ShardTrafficTest extends ErasureScenario {
         shardsRead.clear();
         readAtOnce(1);
         assertThat(shardsRead).containsExactly(1);
+    }
+
+    @Test
+    void theBuffersOfShardsThatArriveTooLateReturnToTheirPool() {
+        int shardBytes = 300 * UNIT;
+        int pooledBuffers = 8;
+        create(6, "k=4 m=2", 4 * shardBytes);
+        DataBufferPool buffers = DataBufferPool.of(8 << 20);
+        SimOsd primary = osd(0);
+        primary.receiveDataInto(buffers);
+        primary.crash();
+        primary.restart();
+        simulation.runFor(Duration.ofSeconds(30));
+        slowestOf(100, 1);
+
+        osd(1).host().stall(Duration.ofSeconds(5));
+        assertThat(await(io.read(OBJECT, 0, content.size()))).isEqualTo(content);
+        assertThat(shardsRead).contains(4);
+        simulation.runFor(Duration.ofSeconds(6));
+
+        assertThat(Stream.generate(() -> buffers.acquire(shardBytes)).limit(pooledBuffers))
+                .doesNotContainNull();
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -581,6 +582,7 @@ public final class ShardReader {
 
         private void arrived(PgShard member, int result, Bytes data) {
             if (isOver()) {
+                PooledBuffer.discard(data);
                 return;
             }
             if (result < 0 || data.size() != layout.selectedSize(there(member.shard()), parts)) {
@@ -612,6 +614,7 @@ public final class ShardReader {
         /** Ends this read attempt and releases its data, because a timer may keep the attempt reachable for a while. */
         private void end() {
             over = true;
+            arrived.values().forEach(PooledBuffer::discard);
             arrived.clear();
         }
 
@@ -624,7 +627,7 @@ public final class ShardReader {
             }
             Map<Integer, Bytes> result = new TreeMap<>();
             for (int shard : read.wanted) {
-                Bytes data = arrived.getOrDefault(shard, Bytes.EMPTY);
+                Bytes data = Objects.requireNonNullElse(arrived.remove(shard), Bytes.EMPTY);
                 int there = Math.clamp(layout.shardSize(shard, read.target.info.size()) - read.offset, 0, read.length);
                 result.put(shard, there == 0 ? Bytes.EMPTY : data.slice((int) (read.offset - from), there));
             }
@@ -651,7 +654,10 @@ public final class ShardReader {
             layout.decode(chunks, read.wanted, sources, count);
             for (int shard : read.wanted) {
                 if (!sources.contains(shard)) {
-                    arrived.put(shard, Bytes.wrap(chunks[shard]));
+                    Bytes unused = arrived.put(shard, Bytes.wrap(chunks[shard]));
+                    if (unused != null) {
+                        PooledBuffer.discard(unused);
+                    }
                 }
             }
         }
@@ -665,6 +671,8 @@ public final class ShardReader {
             if (request.member.equals(reply.from())) {
                 request.answered.accept(reply);
             }
+        } else {
+            PooledBuffer.discard(reply.data());
         }
     }
 

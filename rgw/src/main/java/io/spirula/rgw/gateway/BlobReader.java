@@ -88,14 +88,9 @@ final class BlobReader extends AbstractByteSource {
         abandoned |= left > 0 || !ahead.isEmpty();
         while (!ahead.isEmpty()) {
             // The failure of a read ahead does not matter once nobody wants its data.
-            Futures.whenDone(ahead.remove().exceptionally(error -> Bytes.EMPTY), (data, error) -> discard(data));
+            Futures.whenDone(
+                    ahead.remove().exceptionally(error -> Bytes.EMPTY), (data, error) -> PooledBuffer.discard(data));
         }
-    }
-
-    /** Returns an unused read buffer to its pool now, because the JVM's garbage collector may take hours to find it. */
-    private static void discard(Bytes unwanted) {
-        PooledBuffer.retain(unwanted);
-        PooledBuffer.release(unwanted);
     }
 
     private CompletableFuture<Bytes> read(int maxBytes) {

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * buffer to the heap; only the size, the checksums and a {@link #view} need no copy.
  *
  * <p>The buffer returns to its pool when the last reference is {@linkplain #release released}, when it has been copied
- * and is not retained, or when it is garbage collected. So a missing release costs only speed. Messengers and stores
- * retain the bytes while they send or write them. A caller that still needs the bytes afterwards must
- * {@linkplain #retain retain} them first; otherwise an access throws IllegalStateException.
+ * and is not retained, or when it is garbage collected. So a missing release costs only speed, but for long: an OSD's
+ * collections of the young generation find no such buffer. Messengers and stores retain the bytes while they send or
+ * write them. A caller that still needs the bytes afterwards must {@linkplain #retain retain} them first; otherwise an
+ * access throws IllegalStateException.
  */
 public final class PooledBuffer extends OffHeapOrScatteredBytes {
     /**
@@ -67,6 +68,12 @@ public final class PooledBuffer extends OffHeapOrScatteredBytes {
         if (indirect != null) {
             indirect.addUsers(-1);
         }
+    }
+
+    /** Returns the buffers behind unwanted {@code bytes} to their pool, unless they are retained. */
+    public static void discard(Bytes bytes) {
+        retain(bytes);
+        release(bytes);
     }
 
     /**
