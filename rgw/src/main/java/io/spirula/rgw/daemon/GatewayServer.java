@@ -171,14 +171,19 @@ public final class GatewayServer implements AutoCloseable {
                 .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings));
     }
 
-    /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */
+    /** Starts to serve S3 on the gateway's only address, with TLS if there is a certificate. Returns the port. */
     public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate) throws IOException {
+        return listen(address, certificate, 1);
+    }
+
+    /** Starts to serve S3 on one of {@code ports} addresses, which share the file descriptors. Returns the port. */
+    int listen(InetSocketAddress address, @Nullable TlsCertificate certificate, int ports) throws IOException {
         List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
         routers.forEach((own, router) -> handlers.add(new HttpFrontend.ReactorHandler(own, router)));
         long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
-        var limits = HttpFrontend.Limits.of(Runtime.getRuntime().maxMemory(), descriptors);
+        var limits = HttpFrontend.Limits.of(Runtime.getRuntime().maxMemory(), descriptors, ports);
         HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, limits);
         frontends.add(frontend);
         return frontend.port();

@@ -294,7 +294,7 @@ public final class RgwMain {
                             : null;
             List<String> urls = new ArrayList<>();
             for (FrontendEndpoint endpoint : endpoints) {
-                urls.add(listen(gateway, endpoint));
+                urls.add(listen(gateway, endpoint, endpoints.size()));
             }
             LOG.info("serving S3 on {}", String.join(" ", urls));
             if (key != null) {
@@ -370,13 +370,13 @@ public final class RgwMain {
                 .sample(metadata, 1);
     }
 
-    private static String listen(GatewayServer gateway, FrontendEndpoint endpoint) {
+    private static String listen(GatewayServer gateway, FrontendEndpoint endpoint, int ports) {
         InetSocketAddress address = endpoint.address();
         try {
             TlsCertificate certificate = endpoint.certificates() == null || endpoint.key() == null
                     ? null
                     : TlsCertificate.read(endpoint.certificates(), endpoint.key());
-            int port = gateway.listen(address, certificate);
+            int port = gateway.listen(address, certificate, ports);
             String host = address.getAddress() == null || address.getAddress().isAnyLocalAddress()
                     ? "127.0.0.1"
                     : address.getHostString();

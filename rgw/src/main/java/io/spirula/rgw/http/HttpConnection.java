@@ -272,8 +272,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return unusedSinceNanos != null;
     }
 
-    /** Ends the connection after its current or next response. Any thread may call this. */
-    void closeAfterResponse() {
+    /** Ends the connection after its current response, or refuses its next request. Any thread may call this. */
+    void evict() {
         isClosing = true;
     }
 
@@ -342,11 +342,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                             + (long) Request.FIELD_BYTES * request.headers().size());
             S3Error.REQUEST_HEADER_SECTION_TOO_LARGE.throwIf(request.headers().size() > MAX_HEADERS
                     || request.uri().split("&", MAX_PARAMETERS + 1).length > MAX_PARAMETERS);
+            if (isClosing) {
+                throw S3Error.SLOW_DOWN.exception("The gateway has too many connections.");
+            }
             Request parsed = toRequest(context.channel(), request, headers, source);
             largestHeadBytes = Math.max(largestHeadBytes, parsed.headBytes());
             answer = handler.handle(parsed);
-        } catch (S3Exception malformed) {
-            answer = CompletableFuture.completedFuture(ErrorDocument.of(malformed, ""));
+        } catch (S3Exception refusal) {
+            answer = CompletableFuture.completedFuture(ErrorDocument.of(refusal, ""));
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }

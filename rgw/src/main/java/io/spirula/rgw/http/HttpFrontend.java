@@ -50,7 +50,7 @@ public final class HttpFrontend implements AutoCloseable {
      *
      * @param idleTimeout the idle timeout: a connection is closed if the gateway has waited this long for the client
      * @param maxConnections the connection limit, above which a new connection evicts one of a client that has more, or
-     *     is closed
+     *     gets SlowDown
      */
     public record Limits(Duration idleTimeout, int maxConnections) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(65), 4096);
@@ -59,12 +59,12 @@ public final class HttpFrontend implements AutoCloseable {
         private static final long HEAP_BYTES_PER_CONNECTION = 128 << 10;
 
         /**
-         * Returns the limits that suit a process. A third of its file descriptors leaves room for a second port and the
-         * store.
+         * Returns the limits for each port of a process. The ports share two thirds of its file descriptors, which
+         * leaves room for evicted connections and the store.
          */
-        public static Limits of(long heapBytes, long fileDescriptors) {
+        public static Limits of(long heapBytes, long fileDescriptors, int ports) {
             long byHeap = Math.max(DEFAULT.maxConnections, heapBytes / HEAP_BYTES_PER_CONNECTION);
-            return new Limits(DEFAULT.idleTimeout, (int) Math.min(byHeap, fileDescriptors / 3));
+            return new Limits(DEFAULT.idleTimeout, (int) Math.min(byHeap, fileDescriptors / 3 * 2 / ports));
         }
     }
 
@@ -116,17 +116,15 @@ public final class HttpFrontend implements AutoCloseable {
             targets.add(new ConnectionDistributor.Target(each.reactor.loop(), new ChannelInitializer<>() {
                 @Override
                 protected void initChannel(Channel channel) {
-                    if (admit(shares, graces, channel)) {
-                        connections.add(channel);
-                        serve(channel, tls, limits, heads, new AssigningHandler(each.handler, shares, channel));
-                    }
+                    connections.add(channel);
+                    serve(channel, tls, limits, heads, new AssigningHandler(each.handler, shares, channel));
+                    admit(shares, graces, channel);
                 }
             }));
         }
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(first.loop())
                 .channel(first.usesEpoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, 1024)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .handler(new ConnectionDistributor(targets))
                 .childHandler(targets.getFirst().initializer()); // Netty requires one, but it gets no connection.
@@ -157,12 +155,11 @@ public final class HttpFrontend implements AutoCloseable {
     }
 
     /**
-     * Admits a new connection, evicting another if the limit is reached. Returns false if the new one was closed
-     * instead.
+     * Counts a new connection. Above the limit, evicts that connection or another.
      *
      * @param graces one permit for each evicted connection that may still finish its request
      */
-    private static boolean admit(FairConnectionLimit<Channel> shares, Semaphore graces, Channel channel) {
+    private static void admit(FairConnectionLimit<Channel> shares, Semaphore graces, Channel channel) {
         Channel evicted = channel.remoteAddress() instanceof InetSocketAddress peer
                 ? shares.admit(channel, peer.getAddress())
                 : channel;
@@ -170,17 +167,19 @@ public final class HttpFrontend implements AutoCloseable {
         if (evicted != null) {
             evict(evicted, graces);
         }
-        return !channel.equals(evicted);
     }
 
-    /** Closes a connection. A request in flight may finish, or else an overloaded gateway would waste its work. */
+    /**
+     * Closes a connection. A request in flight may finish, or else an overloaded gateway would waste its work. The
+     * first request of a new connection gets SlowDown, because clients expect only a used connection to be closed.
+     */
     private static void evict(Channel channel, Semaphore graces) {
         HttpConnection connection = channel.pipeline().get(HttpConnection.class);
-        if (connection == null || connection.isIdle() || !graces.tryAcquire()) {
+        if (connection == null || connection.isIdle() && !connection.isSilent() || !graces.tryAcquire()) {
             NettyChannels.close(channel);
             return;
         }
-        connection.closeAfterResponse();
+        connection.evict();
         Future<?> deadline =
                 channel.eventLoop().schedule(() -> NettyChannels.close(channel), GRACE_SECONDS, TimeUnit.SECONDS);
         channel.closeFuture().addListener(_ -> {

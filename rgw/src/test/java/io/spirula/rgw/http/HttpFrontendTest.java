@@ -197,7 +197,7 @@ class HttpFrontendTest {
     }
 
     @Test
-    void connectionsAboveTheLimitAreClosed() throws IOException {
+    void aConnectionAboveTheLimitGetsSlowDown() throws IOException {
         listenWith(
                 new HttpFrontend.Limits(Duration.ofMinutes(1), 1),
                 request -> CompletableFuture.completedFuture(Response.of(200)));
@@ -205,7 +205,26 @@ class HttpFrontendTest {
         try (Socket first = connect()) {
             first.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
             assertThat(first.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
-            assertThat(answer("")).isEmpty();
+            assertThat(answer("GET / HTTP/1.1\r\n\r\n"))
+                    .startsWith("HTTP/1.1 503")
+                    .contains("<Code>SlowDown</Code>");
+        }
+    }
+
+    @Test
+    void connectionsFarAboveTheLimitAreClosedAtOnce() throws IOException {
+        listenWith(
+                new HttpFrontend.Limits(Duration.ofMinutes(1), 1),
+                request -> CompletableFuture.completedFuture(Response.of(200)));
+
+        try (Socket first = connect()) {
+            first.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+            assertThat(first.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+            try (Socket refused = connect()) {
+                assertThat(answer("")).isEmpty();
+                refused.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+                assertThat(refused.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 503");
+            }
         }
     }
 
@@ -249,9 +268,12 @@ class HttpFrontendTest {
 
     @Test
     void theConnectionLimitFollowsTheHeapAndTheFileDescriptors() {
-        assertThat(HttpFrontend.Limits.of(256L << 20, 1 << 20).maxConnections()).isEqualTo(4096);
-        assertThat(HttpFrontend.Limits.of(2L << 30, 1 << 20).maxConnections()).isEqualTo(16_384);
-        assertThat(HttpFrontend.Limits.of(2L << 30, 6000).maxConnections()).isEqualTo(2000);
+        assertThat(HttpFrontend.Limits.of(256L << 20, 1 << 20, 1).maxConnections())
+                .isEqualTo(4096);
+        assertThat(HttpFrontend.Limits.of(2L << 30, 1 << 20, 1).maxConnections())
+                .isEqualTo(16_384);
+        assertThat(HttpFrontend.Limits.of(2L << 30, 6000, 1).maxConnections()).isEqualTo(4000);
+        assertThat(HttpFrontend.Limits.of(2L << 30, 6000, 2).maxConnections()).isEqualTo(2000);
     }
 
     /** Proxies such as nginx speak this version unless they are told otherwise. */
