@@ -460,6 +460,9 @@ public final class PgRegistry {
                     pg.writes().replicate(write);
                 }
             } catch (MalformedInput e) {
+                host.clusterLog()
+                        .error(pg.id() + " refuses a write of osd."
+                                + write.from().osd() + ": " + e.getMessage());
                 if (session != null) {
                     host.disconnect(session);
                 }

@@ -318,6 +318,9 @@ class WaitingForMapTest {
 
         assertThat(primary.closed).isTrue();
         assertThat(sent).filteredOn(OsdRepOpReply.class::isInstance).hasSize(1);
+        assertThat(cluster.clusterLog)
+                .anyMatch(line ->
+                        line.contains("refuses a write of osd." + write.from().osd()));
     }
 
     @Test
