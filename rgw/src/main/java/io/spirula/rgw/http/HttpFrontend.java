@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -38,6 +39,12 @@ public final class HttpFrontend implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 64 << 10;
     /** The maximum size of the buffers in which a request body is delivered. */
     static final int MAX_CHUNK_BYTES = 256 << 10;
+
+    /**
+     * The most bytes that a socket takes beyond those which the client has room for. By default, Linux takes megabytes
+     * for each connection, so slow clients would fill its memory, and their downloads would seem to have ended.
+     */
+    private static final long MAX_UNSENT_BYTES = 128 << 10;
 
     /** The time in which the request of an evicted connection has to finish. */
     private static final int GRACE_SECONDS = 5;
@@ -141,6 +148,7 @@ public final class HttpFrontend implements AutoCloseable {
 
     private static void serve(
             Channel channel, @Nullable SslContext tls, Limits limits, HeaderMemoryBudget heads, HttpHandler handler) {
+        channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, MAX_UNSENT_BYTES); // NIO ignores it.
         if (tls != null) {
             channel.pipeline().addLast(tls.newHandler(channel.alloc()));
         }

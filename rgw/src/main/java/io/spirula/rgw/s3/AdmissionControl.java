@@ -41,6 +41,10 @@ final class AdmissionControl {
     /** The maximum time that a request waits for memory. Shorter than the response timeout of the AWS SDKs. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
+    private static final int HEAP_PER_UPLOADS = 16;
+    /** So few downloads run at once that the buffer pool suffices for them, and each ends soon. */
+    private static final int HEAP_PER_DOWNLOADS = 64;
+
     private static final int MAX_USERS = 10_000;
     private static final int REQUEST_BYTES = 56 << 10;
     private static final int SHORT_ANSWER_BYTES = 16 << 10;
@@ -195,34 +199,41 @@ final class AdmissionControl {
                         pool.waiting.newAccount(),
                         pool.spare.newAccount(),
                         new RequestBodyBudget(heapBytes),
-                        new TransferQueue(reactor, heapBytes / 16),
-                        new TransferQueue(reactor, heapBytes / 16)));
+                        new TransferQueue(reactor, heapBytes / HEAP_PER_UPLOADS),
+                        new TransferQueue(reactor, heapBytes / HEAP_PER_DOWNLOADS)));
         if (sender.user() != null || !target.isService()) { // A proxy's health checks are not contention.
             share.lane.compete();
         }
         long workBytes = estimate(sender, target);
-        boolean isDocument = workBytes > 0;
         return reserve(share, sender.request().headBytes() + bytes(signer), workBytes)
-                .thenCompose(lease -> {
-                    boolean isRead = sender.request().isRead();
-                    TransferQueue.Transfer transfer = (isRead ? share.downloads : share.uploads).newTransfer();
-                    AdmittedRequest ticket = new AdmittedRequest(share, lease, transfer, isRead && !isDocument);
-                    Supplier<CompletableFuture<Response>> execute =
-                            () -> share.lane.run(() -> work.apply(ticket).thenApply(ticket::count));
-                    return (!isDocument && isLongUpload(sender)
-                                    ? transfer.start(sender.length()).thenCompose(_ -> execute.get())
-                                    : execute.get())
-                            .exceptionallyCompose(error -> {
-                                transfer.end();
-                                return delay(share, error);
-                            })
-                            .whenComplete((_, error) -> {
-                                if (error != null) {
-                                    ticket.release();
-                                }
-                            })
-                            .thenApply(response -> hold(response, ticket, isDocument));
-                });
+                .thenCompose(lease -> runReserved(share, lease, sender, workBytes > 0, work));
+    }
+
+    /** Runs a request whose memory is reserved. An upload first waits for its turn among the user's uploads. */
+    private CompletableFuture<Response> runReserved(
+            UserQueueAndBudgets share,
+            RequestMemoryBudget.RequestMemoryReservation lease,
+            AuthenticatedRequest sender,
+            boolean isDocument,
+            Function<AdmittedRequest, CompletableFuture<Response>> work) {
+        boolean isRead = sender.request().isRead();
+        TransferQueue.Transfer transfer = (isRead ? share.downloads : share.uploads).newTransfer();
+        AdmittedRequest ticket = new AdmittedRequest(share, lease, transfer, isRead && !isDocument);
+        Supplier<CompletableFuture<Response>> execute =
+                () -> share.lane.run(() -> work.apply(ticket).thenApply(ticket::count));
+        CompletableFuture<Response> answer = !isDocument && isLongUpload(sender)
+                ? transfer.start(sender.length()).thenCompose(_ -> execute.get())
+                : execute.get();
+        return answer.exceptionallyCompose(error -> {
+                    transfer.end();
+                    return delay(share, error);
+                })
+                .whenComplete((_, error) -> {
+                    if (error != null) {
+                        ticket.release();
+                    }
+                })
+                .thenApply(response -> hold(response, ticket, isDocument));
     }
 
     private static boolean isLongUpload(AuthenticatedRequest sender) {

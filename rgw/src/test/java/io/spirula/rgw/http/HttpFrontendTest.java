@@ -2,6 +2,7 @@ package io.spirula.rgw.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
@@ -28,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -182,6 +184,35 @@ class HttpFrontendTest {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(("GET /" + LAST).getBytes(StandardCharsets.ISO_8859_1));
             assertThat(closed.get(PATIENCE_MS, TimeUnit.MILLISECONDS)).isTrue();
+        }
+    }
+
+    @Test
+    void theKernelTakesLittleOfAnAnswerThatItsClientDoesNotRead() throws Exception {
+        assumeTrue(reactor.usesEpoll(), "Java's own sockets lack TCP_NOTSENT_LOWAT");
+        AtomicLong readBytes = new AtomicLong();
+        CompletableFuture<Long> readUntilTimeout = new CompletableFuture<>();
+        ByteSource endless = new ByteSource() {
+            @Override
+            public CompletableFuture<Bytes> next() {
+                readBytes.addAndGet(16 << 10);
+                return CompletableFuture.completedFuture(Bytes.zeros(16 << 10));
+            }
+
+            @Override
+            public void close() {
+                readUntilTimeout.complete(readBytes.get());
+            }
+        };
+        listenWith(
+                new HttpFrontend.Limits(Duration.ofMillis(500), 10),
+                _ -> CompletableFuture.completedFuture(new Response(200, new Headers(), endless, 1L << 40)));
+
+        try (Socket socket = new Socket()) {
+            socket.setReceiveBufferSize(64 << 10);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), frontend.port()));
+            socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+            assertThat(readUntilTimeout.get(PATIENCE_MS, TimeUnit.MILLISECONDS)).isLessThan(1 << 20);
         }
     }
 
