@@ -115,7 +115,7 @@ final class RocksOptionsFactory {
             table.setFilterPolicy(new BloomFilter(family == ColumnFamily.OBJECTS ? 16 : 10))
                     .setPartitionFilters(true);
         }
-        ColumnFamilyOptions o = withInsertHints(family)
+        ColumnFamilyOptions o = withNamedSettings(family)
                 .setTableFormatConfig(table)
                 // Logs are most of what small writes add to the files, and shrink to a fifth.
                 .setCompressionType(
@@ -144,17 +144,25 @@ final class RocksOptionsFactory {
         return o;
     }
 
-    /**
-     * Returns column family options with memtable insert hints, which speed up appends to PG logs and rollback records.
-     * The memtable remembers the last insert position for each key prefix (object number and first byte of the name),
-     * so the next key needs no search. RocksDB's Java API has no method for this option.
-     */
-    private static ColumnFamilyOptions withInsertHints(ColumnFamily family) {
-        if (family != ColumnFamily.PGLOG) {
+    /** Returns a family's options with those settings for which RocksDB's Java API has no method. */
+    private static ColumnFamilyOptions withNamedSettings(ColumnFamily family) {
+        Properties settings = new Properties();
+        if (family == ColumnFamily.PGLOG) {
+            // The memtable remembers the last insert position for each key prefix (object number and first byte of the
+            // name), so an append to a PG log or to rollback records needs no search.
+            settings.setProperty(
+                    "memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix." + (Long.BYTES + 1));
+        } else if (family == ColumnFamily.OMAP) {
+            // Each scan of an omap that is used as a queue steps over the deleted keys, until a compaction drops them.
+            // So a slow scan flushes the memtable, and a file with many deletions is compacted at once. Ceph has the
+            // latter, with the same numbers: rocksdb_cf_compact_on_deletion.
+            settings.setProperty("memtable_op_scan_flush_trigger", "65536");
+            settings.setProperty(
+                    "table_properties_collectors",
+                    "{{id=CompactOnDeletionCollector;window_size=32768;deletion_trigger=16384}}");
+        } else {
             return new ColumnFamilyOptions();
         }
-        Properties hints = new Properties();
-        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix." + (Long.BYTES + 1));
-        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints));
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(settings));
     }
 }

@@ -51,6 +51,36 @@ class RocksOptionsFactoryTest {
     }
 
     @Test
+    void theDeletedKeysThatSlowTheScansOfAnOmapAreDropped(@TempDir Path directory) {
+        RocksExtentStoreFactory.create(directory);
+        try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {
+            db.startCompactions(_ -> {});
+            byte[] first = {'a'};
+            byte[] last = {'z'};
+            KeyValueBatch ends = new KeyValueBatch(1 << 10);
+            ends.put(ColumnFamily.OMAP, first, Bytes.EMPTY);
+            ends.put(ColumnFamily.OMAP, last, Bytes.EMPTY);
+            db.write(ends);
+            db.compact(); // Without older keys around them, a flush might drop the deletions.
+            KeyValueBatch queue = new KeyValueBatch(4 << 20);
+            for (int i = 0; i < 40_000; i++) {
+                byte[] key = Bytes.of("k" + i).toArray();
+                queue.put(ColumnFamily.OMAP, key, Bytes.EMPTY);
+                queue.delete(ColumnFamily.OMAP, key);
+            }
+            db.write(queue);
+            assertThat(db.eachBeforeGap(ColumnFamily.OMAP, first, last, (_, _) -> true))
+                    .isNotNull();
+
+            db.each(ColumnFamily.OMAP, first, last, (_, _) -> true);
+            db.write(ends); // RocksDB notices the wish for a flush at one write, and starts it at the next.
+            db.write(ends);
+
+            new TestReactor().tickUntil(() -> db.eachBeforeGap(ColumnFamily.OMAP, first, last, (_, _) -> true) == null);
+        }
+    }
+
+    @Test
     void theLogsOfPlacementGroupsAreCompressed(@TempDir Path directory) {
         RocksExtentStoreFactory.create(directory);
         try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {
