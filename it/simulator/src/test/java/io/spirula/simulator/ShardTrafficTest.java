@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.message.pg.OsdEcSubOpRead;
 import io.spirula.common.message.pg.OsdEcSubOpReadReply;
+import io.spirula.librados.IoCtx;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests which shards the primary reads from other OSDs, and how long it waits for them. */
 class ShardTrafficTest extends ErasureScenario {
     private static final int UNIT = 1024;
+    private static final int LARGE_SHARD = 300 * UNIT;
 
     private final List<Integer> shardsRead = new ArrayList<>();
     private long bytesRead;
@@ -119,17 +121,42 @@ class ShardTrafficTest extends ErasureScenario {
         assertThat(shardsRead).containsExactly(1);
     }
 
-    @Test
-    void theBuffersOfShardsThatArriveTooLateReturnToTheirPool() {
-        int shardBytes = 300 * UNIT;
-        int pooledBuffers = 8;
-        create(6, "k=4 m=2", 4 * shardBytes);
+    /** Creates an object with large shards, and returns the pool into whose buffers the primary receives them. */
+    private DataBufferPool createWithPooledBuffers() {
+        create(6, "k=4 m=2", 4 * LARGE_SHARD);
         DataBufferPool buffers = DataBufferPool.of(8 << 20);
         SimOsd primary = osd(0);
         primary.receiveDataInto(buffers);
         primary.crash();
         primary.restart();
         simulation.runFor(Duration.ofSeconds(30));
+        return buffers;
+    }
+
+    private static void assertAllAreFree(DataBufferPool buffers) {
+        assertThat(Stream.generate(() -> buffers.acquire(LARGE_SHARD)).limit(8)).doesNotContainNull();
+    }
+
+    @Test
+    void theBuffersOfAReadWhoseClientHasGoneReturnToTheirPool() {
+        DataBufferPool buffers = createWithPooledBuffers();
+        SimHost host = new SimHost(simulation, "leaving");
+        IoCtx leaving = await(await(cluster.client(host).connectAsync()).async().ioCtx("e"));
+        osd(1).host().stall(Duration.ofMillis(50));
+
+        var read = leaving.async().read(OBJECT, 0, content.size());
+        await("the primary reads", () -> !shardsRead.isEmpty());
+        host.crash();
+        simulation.runFor(Duration.ofSeconds(5));
+
+        assertThat(read).isNotDone();
+        assertThat(bytesRead).isEqualTo(3 * LARGE_SHARD);
+        assertAllAreFree(buffers);
+    }
+
+    @Test
+    void theBuffersOfShardsThatArriveTooLateReturnToTheirPool() {
+        DataBufferPool buffers = createWithPooledBuffers();
         slowestOf(100, 1);
 
         osd(1).host().stall(Duration.ofSeconds(5));
@@ -137,8 +164,7 @@ class ShardTrafficTest extends ErasureScenario {
         assertThat(shardsRead).contains(4);
         simulation.runFor(Duration.ofSeconds(6));
 
-        assertThat(Stream.generate(() -> buffers.acquire(shardBytes)).limit(pooledBuffers))
-                .doesNotContainNull();
+        assertAllAreFree(buffers);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.spirula.osd.backend;
 
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.message.pg.OsdRepOpReply;
@@ -82,10 +83,15 @@ record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedR
     void submit(OsdRepOp message, int epoch, Transaction transaction, boolean applies, EVersion lastComplete) {
         Clock clock = pg.osd().clock();
         long started = clock.nanoTime();
-        pg.store().submit(transaction, pg.inThisInterval(() -> {
+        Runnable answer = pg.inThisInterval(() -> {
             pg.osd().replicated(message.transaction().size(), clock.nanoTime() - started);
             reply(message, epoch, message.tid(), applies ? 0 : -Errno.EIO, lastComplete);
-        }));
+        });
+        PooledBuffer.retain(message.transaction()); // The store itself releases no data that it compresses or defers.
+        pg.store().submit(transaction, () -> {
+            PooledBuffer.release(message.transaction());
+            answer.run();
+        });
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.spirula.osd.client;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.pool.PgPool;
@@ -408,6 +410,7 @@ final class ClientOpExecutor {
     private void executed(ClientOp op, OpExecution execution, PgBackend.OldDataForOverwrite prepared) {
         ObjectContext context = execution.context();
         if (op.dropped) {
+            execution.outcomes().forEach(outcome -> discardIfRead(op, outcome.output()));
             context.release();
             return;
         }
@@ -563,10 +566,19 @@ final class ClientOpExecutor {
         live.remove(op);
         op.done();
         op.reached(ClientOp.Stage.COMMIT_SENT, "commit_sent");
-        if (!op.connection().isClosed()) {
+        if (op.connection().isClosed()) {
+            reply.ops().forEach(result -> discardIfRead(op, result.output()));
+        } else {
             op.connection().send(reply);
         }
         op.reached(ClientOp.Stage.COMMIT_SENT, "done");
         osd.answered(op, reply);
+    }
+
+    /** Returns the buffers of a read that nobody receives to their pools. */
+    private static void discardIfRead(ClientOp op, Bytes output) {
+        if (!op.traits().writes()) {
+            PooledBuffer.discard(output);
+        }
     }
 }
