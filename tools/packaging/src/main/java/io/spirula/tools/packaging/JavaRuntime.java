@@ -13,7 +13,7 @@ import java.util.spi.ToolProvider;
 /** The Java runtime that packages and the container image contain, with the modules that the jars need. */
 final class JavaRuntime {
     /** Modules that no jar refers to: the JDK's diagnostic tools, and the lookup of monitors in DNS SRV records. */
-    private static final String EXTRA = "jdk.jcmd,jdk.management,jdk.naming.dns";
+    private static final String EXTRA = "jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns";
 
     private JavaRuntime() {}
 

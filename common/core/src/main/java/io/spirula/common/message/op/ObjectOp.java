@@ -78,6 +78,14 @@ public record ObjectOp(int code, int flags, ObjectOpArgs args, Bytes input) {
     @Override
     public String toString() {
         OsdOpCode op = op();
-        return (op == null ? "op-0x" + Integer.toHexString(code) : op.toString()) + args + "+" + input.size();
+        String details = switch (args) {
+            case ObjectOpArgs.Extent extent -> " " + extent.offset() + "~" + extent.length();
+            case ObjectOpArgs.AllocHint hint ->
+                " object_size " + hint.expectedObjectSize() + " write_size " + hint.expectedWriteSize();
+            default -> "";
+        };
+        return (op == null ? "op-0x" + Integer.toHexString(code) : op.toString())
+                + details
+                + (input.isEmpty() ? "" : " in=" + input.size() + "b");
     }
 }
