@@ -2,11 +2,13 @@ package io.spirula.rgw.daemon;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.http.ConnectionAdmission;
 import io.spirula.rgw.http.HttpFrontend;
 import io.spirula.rgw.http.PeerZoneHttpClient;
 import io.spirula.rgw.http.TlsCertificate;
@@ -64,6 +66,7 @@ public final class GatewayServer implements AutoCloseable {
     private final KafkaSender kafka;
     private final WorkerThreads workers;
     private final List<HttpFrontend> frontends = new ArrayList<>();
+    private final ConnectionAdmission connections = new ConnectionAdmission(limits());
     private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -82,6 +85,7 @@ public final class GatewayServer implements AutoCloseable {
         service = new S3Service(
                 gateway, reactor, authenticator(gateway), addressing, settings.service(), GatewayServer::cpuNanos);
         serveOn(reactor, gateway, service, ReactorLink.NONE, settings);
+        countConnections(service.counters());
         site.start();
         if (settings.collectsGarbage()) {
             repeat(
@@ -118,6 +122,29 @@ public final class GatewayServer implements AutoCloseable {
             S3Service s3 = service.onReactor(layer, other.reactor(), authenticator(layer), GatewayServer::cpuNanos);
             serveOn(other.reactor(), layer, s3, toMain, settings);
         }
+    }
+
+    private static HttpFrontend.Limits limits() {
+        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE;
+        return HttpFrontend.Limits.of(Runtime.getRuntime().maxMemory(), descriptors);
+    }
+
+    /** Adds counters that upstream Ceph lacks. */
+    private void countConnections(PerfCounters counters) {
+        counters.gauge("connections", shown("Open connections"), connections::connections);
+        counters.gauge("connections_max", shown("Connection limit"), this::maxConnections);
+        counters.total("evicted_connections", shown("Connections ended by the limit"), connections::evictions);
+    }
+
+    private static PerfCounters.Description shown(String text) {
+        return PerfCounters.Description.shown(text, "", PerfCounters.SHOWN);
+    }
+
+    /** Returns the connection limit of all ports together. */
+    int maxConnections() {
+        return connections.limits().maxConnections();
     }
 
     private static Authenticator authenticator(GatewayStorageLayer layer) {
@@ -171,20 +198,11 @@ public final class GatewayServer implements AutoCloseable {
                 .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings));
     }
 
-    /** Starts to serve S3 on the gateway's only address, with TLS if there is a certificate. Returns the port. */
+    /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */
     public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate) throws IOException {
-        return listen(address, certificate, 1);
-    }
-
-    /** Starts to serve S3 on one of {@code ports} addresses, which share the file descriptors. Returns the port. */
-    int listen(InetSocketAddress address, @Nullable TlsCertificate certificate, int ports) throws IOException {
         List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
         routers.forEach((own, router) -> handlers.add(new HttpFrontend.ReactorHandler(own, router)));
-        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount()
-                : Long.MAX_VALUE;
-        var limits = HttpFrontend.Limits.of(Runtime.getRuntime().maxMemory(), descriptors, ports);
-        HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, limits);
+        HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, connections);
         frontends.add(frontend);
         return frontend.port();
     }

@@ -294,8 +294,9 @@ public final class RgwMain {
                             : null;
             List<String> urls = new ArrayList<>();
             for (FrontendEndpoint endpoint : endpoints) {
-                urls.add(listen(gateway, endpoint, endpoints.size()));
+                urls.add(listen(gateway, endpoint));
             }
+            LOG.info("reactors: {}, connection limit: {}", all.size(), gateway.maxConnections());
             LOG.info("serving S3 on {}", String.join(" ", urls));
             if (key != null) {
                 System.out.println("S3 endpoint  " + String.join(" ", urls));
@@ -370,13 +371,13 @@ public final class RgwMain {
                 .sample(metadata, 1);
     }
 
-    private static String listen(GatewayServer gateway, FrontendEndpoint endpoint, int ports) {
+    private static String listen(GatewayServer gateway, FrontendEndpoint endpoint) {
         InetSocketAddress address = endpoint.address();
         try {
             TlsCertificate certificate = endpoint.certificates() == null || endpoint.key() == null
                     ? null
                     : TlsCertificate.read(endpoint.certificates(), endpoint.key());
-            int port = gateway.listen(address, certificate, ports);
+            int port = gateway.listen(address, certificate);
             String host = address.getAddress() == null || address.getAddress().isAnyLocalAddress()
                     ? "127.0.0.1"
                     : address.getHostString();

@@ -179,6 +179,11 @@ public final class GatewayStorageLayer {
         return Runtime.getRuntime().maxMemory() / reactors;
     }
 
+    /** Returns whether the store {@linkplain GatewayStore#isLocal is on this machine}. */
+    public boolean hasLocalStore() {
+        return store.isLocal();
+    }
+
     /**
      * Returns the instance for a further reactor of this gateway. The two share what must be exact in one gateway: the
      * usage that quotas count, the open downloads, the {@link #queues} and the logs of failures.

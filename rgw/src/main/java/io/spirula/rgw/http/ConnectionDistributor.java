@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,10 +24,29 @@ final class ConnectionDistributor extends ChannelInboundHandlerAdapter {
     }
 
     private final List<Target> targets;
+    private final int maxPending;
 
-    /** @param targets of those with equally few connections, the last is chosen, because the first has other work */
-    ConnectionDistributor(List<Target> targets) {
+    /** The accepted connections that their reactors have not taken over yet, and that no limit counts so far. */
+    private int pending;
+
+    /**
+     * Creates the handler of a listening socket.
+     *
+     * @param targets of those with equally few connections, the last is chosen, because the first has other work
+     * @param maxPending the number of pending connections at which further ones stay in the kernel's backlog
+     */
+    ConnectionDistributor(List<Target> targets, int maxPending) {
         this.targets = targets;
+        this.maxPending = maxPending;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        // Netty accepts only 16 connections in a round of its loop, which takes long on a busy reactor.
+        context.channel()
+                .config()
+                .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+                .maxMessagesPerRead(maxPending);
     }
 
     @Override
@@ -37,8 +57,15 @@ final class ConnectionDistributor extends ChannelInboundHandlerAdapter {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setAutoRead(false).setAllocator(PooledByteBufAllocator.DEFAULT);
         channel.pipeline().addLast(target.initializer);
-        var _ = target.loop.register(channel); // Netty closes a connection that it cannot register.
+        addPending(context, 1);
+        // Netty closes a connection that it cannot register.
+        target.loop.register(channel).addListener(_ -> context.executor().execute(() -> addPending(context, -1)));
         channel.closeFuture().addListener(_ -> target.open.decrementAndGet());
+    }
+
+    private void addPending(ChannelHandlerContext context, int count) {
+        pending += count;
+        context.channel().config().setAutoRead(pending < maxPending);
     }
 
     private Target leastBusy() {

@@ -37,8 +37,8 @@ final class FairConnectionLimit<C> {
     /**
      * Creates a limit of {@code max} connections for all clients together.
      *
-     * @param silent tests whether a connection has sent no request yet
-     * @param idle tests whether a connection has no request in flight
+     * @param silent tests whether a connection is idle and has never sent a request
+     * @param idle tests whether a connection has had no request for a while
      */
     FairConnectionLimit(int max, Predicate<C> idle, Predicate<C> silent) {
         this.silent = silent;

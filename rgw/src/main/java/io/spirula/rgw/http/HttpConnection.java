@@ -64,7 +64,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
      */
     private static final int SHORT_CHUNK_BYTES = 1 << 10;
     /** The maximum number of queued decoded HTTP messages. Only pipelining hundreds of requests reaches it. */
-    private static final int MAX_ARRIVED = 1024;
+    static final int MAX_ARRIVED = 1024;
 
     /** The minimum upload rate of a request body, as time per byte: 500 bytes per second. */
     private static final long NANOS_PER_BYTE = 2_000_000;
@@ -86,7 +86,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean reading;
     private long decodedParts;
     private volatile boolean isSilent = true;
-    private volatile boolean isClosing;
+    private boolean isClosing;
 
     /** The estimated memory of the largest request head so far, whose buffer the decoder retains. */
     private long largestHeadBytes;
@@ -269,10 +269,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Returns whether no request is being answered. Any thread may call this. */
     boolean isIdle() {
-        return unusedSinceNanos != null;
+        return isSilent || unusedSinceNanos != null;
     }
 
-    /** Ends the connection after its current response, or refuses its next request. Any thread may call this. */
+    /** Returns whether no request has been in flight since a time of the loop's ticker. Any thread may call this. */
+    boolean isIdleSince(long nanos) {
+        Long since = unusedSinceNanos;
+        return since != null && since - nanos <= 0;
+    }
+
+    /** Ends the connection after its current response, or refuses its next request. */
     void evict() {
         isClosing = true;
     }

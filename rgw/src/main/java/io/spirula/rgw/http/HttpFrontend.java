@@ -16,16 +16,11 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.spirula.common.msgr.netty.BindFailureExplainer;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +41,8 @@ public final class HttpFrontend implements AutoCloseable {
      */
     private static final long MAX_UNSENT_BYTES = 128 << 10;
 
-    /** The time in which the request of an evicted connection has to finish. */
-    private static final int GRACE_SECONDS = 5;
+    /** The most connections that a port has accepted and that no reactor has counted yet. */
+    private static final int MAX_ACCEPTED = 256;
 
     private final Channel listener;
     private final ChannelGroup connections;
@@ -66,12 +61,12 @@ public final class HttpFrontend implements AutoCloseable {
         private static final long HEAP_BYTES_PER_CONNECTION = 128 << 10;
 
         /**
-         * Returns the limits for each port of a process. The ports share two thirds of its file descriptors, which
-         * leaves room for evicted connections and the store.
+         * Returns the limits that suit a process. Half of its file descriptors leaves room for evicted connections, for
+         * those that have just been accepted, and for the store.
          */
-        public static Limits of(long heapBytes, long fileDescriptors, int ports) {
+        public static Limits of(long heapBytes, long fileDescriptors) {
             long byHeap = Math.max(DEFAULT.maxConnections, heapBytes / HEAP_BYTES_PER_CONNECTION);
-            return new Limits(DEFAULT.idleTimeout, (int) Math.min(byHeap, fileDescriptors / 3 * 2 / ports));
+            return new Limits(DEFAULT.idleTimeout, (int) Math.min(byHeap, fileDescriptors / 2));
         }
     }
 
@@ -96,11 +91,12 @@ public final class HttpFrontend implements AutoCloseable {
             Limits limits,
             HttpHandler handler)
             throws IOException {
-        return listen(List.of(new ReactorHandler(reactor, handler)), address, certificate, limits);
+        return listen(
+                List.of(new ReactorHandler(reactor, handler)), address, certificate, new ConnectionAdmission(limits));
     }
 
     /**
-     * Starts to listen. The first reactor also accepts the connections, and the limits apply to all together.
+     * Starts to listen. The first reactor also accepts the connections.
      *
      * @param certificate the server's certificate; null for connections without TLS
      * @throws IOException if the address cannot be bound
@@ -109,14 +105,12 @@ public final class HttpFrontend implements AutoCloseable {
             List<ReactorHandler> handlers,
             InetSocketAddress address,
             @Nullable TlsCertificate certificate,
-            Limits limits)
+            ConnectionAdmission admission)
             throws IOException {
+        Limits limits = admission.limits();
         NettyReactor first = handlers.getFirst().reactor;
         SslContext tls = certificate == null ? null : certificate.context();
         ChannelGroup connections = new DefaultChannelGroup(first.loop(), true);
-        FairConnectionLimit<Channel> shares =
-                new FairConnectionLimit<>(limits.maxConnections, HttpFrontend::isIdle, HttpFrontend::isSilent);
-        Semaphore graces = new Semaphore(Math.ceilDiv(limits.maxConnections, 4));
         List<ConnectionDistributor.Target> targets = new ArrayList<>();
         for (ReactorHandler each : handlers) {
             var heads = new HeaderMemoryBudget(Runtime.getRuntime().maxMemory() / 16 / handlers.size());
@@ -124,8 +118,8 @@ public final class HttpFrontend implements AutoCloseable {
                 @Override
                 protected void initChannel(Channel channel) {
                     connections.add(channel);
-                    serve(channel, tls, limits, heads, new AssigningHandler(each.handler, shares, channel));
-                    admit(shares, graces, channel);
+                    serve(channel, tls, limits, heads, admission.assigning(channel, each.handler));
+                    admission.admit(channel);
                 }
             }));
         }
@@ -133,7 +127,7 @@ public final class HttpFrontend implements AutoCloseable {
                 .group(first.loop())
                 .channel(first.usesEpoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .handler(new ConnectionDistributor(targets))
+                .handler(new ConnectionDistributor(targets, Math.clamp(limits.maxConnections / 16, 1, MAX_ACCEPTED)))
                 .childHandler(targets.getFirst().initializer()); // Netty requires one, but it gets no connection.
         ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
         Throwable cause = binding.cause();
@@ -159,76 +153,8 @@ public final class HttpFrontend implements AutoCloseable {
                 .setMaxInitialLineLength(MAX_LINE_BYTES)
                 .setMaxHeaderSize(MAX_HEADER_BYTES)
                 .setMaxChunkSize(MAX_CHUNK_BYTES);
-        channel.pipeline().addLast(idle, heads.meter(connection), new HttpServerCodec(decoding), connection);
-    }
-
-    /**
-     * Counts a new connection. Above the limit, evicts that connection or another.
-     *
-     * @param graces one permit for each evicted connection that may still finish its request
-     */
-    private static void admit(FairConnectionLimit<Channel> shares, Semaphore graces, Channel channel) {
-        Channel evicted = channel.remoteAddress() instanceof InetSocketAddress peer
-                ? shares.admit(channel, peer.getAddress())
-                : channel;
-        channel.closeFuture().addListener(closed -> shares.remove(channel));
-        if (evicted != null) {
-            evict(evicted, graces);
-        }
-    }
-
-    /**
-     * Closes a connection. A request in flight may finish, or else an overloaded gateway would waste its work. The
-     * first request of a new connection gets SlowDown, because clients expect only a used connection to be closed.
-     */
-    private static void evict(Channel channel, Semaphore graces) {
-        HttpConnection connection = channel.pipeline().get(HttpConnection.class);
-        if (connection == null || connection.isIdle() && !connection.isSilent() || !graces.tryAcquire()) {
-            NettyChannels.close(channel);
-            return;
-        }
-        connection.evict();
-        Future<?> deadline =
-                channel.eventLoop().schedule(() -> NettyChannels.close(channel), GRACE_SECONDS, TimeUnit.SECONDS);
-        channel.closeFuture().addListener(_ -> {
-            deadline.cancel(false);
-            graces.release();
-        });
-    }
-
-    /** Counts a connection against the connection share of the user who sent its latest request. */
-    private static final class AssigningHandler implements HttpHandler {
-        private final HttpHandler handler;
-        private final FairConnectionLimit<Channel> shares;
-        private final Channel channel;
-        private String assigned = "";
-
-        AssigningHandler(HttpHandler handler, FairConnectionLimit<Channel> shares, Channel channel) {
-            this.handler = handler;
-            this.shares = shares;
-            this.channel = channel;
-        }
-
-        @Override
-        public CompletableFuture<Response> handle(Request request) {
-            CompletableFuture<Response> response = handler.handle(request);
-            String sender = request.headers().get(Request.SENDER, assigned);
-            if (!sender.equals(assigned)) {
-                assigned = sender;
-                shares.assign(channel, sender);
-            }
-            return response;
-        }
-    }
-
-    private static boolean isSilent(Channel channel) {
-        HttpConnection connection = channel.pipeline().get(HttpConnection.class);
-        return connection != null && connection.isSilent();
-    }
-
-    private static boolean isIdle(Channel channel) {
-        HttpConnection connection = channel.pipeline().get(HttpConnection.class);
-        return connection == null || connection.isIdle();
+        var codec = new HttpServerCodec(decoding, HttpConnection.MAX_ARRIVED); // Netty's default is 128 requests.
+        channel.pipeline().addLast(idle, heads.meter(connection), codec, connection);
     }
 
     /** Returns the port, which the system chose if the address had port 0. */

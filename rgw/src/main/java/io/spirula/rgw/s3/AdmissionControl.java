@@ -41,9 +41,12 @@ final class AdmissionControl {
     /** The maximum time that a request waits for memory. Shorter than the response timeout of the AWS SDKs. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
-    private static final int HEAP_PER_UPLOADS = 16;
-    /** So few downloads run at once that the buffer pool suffices for them, and each ends soon. */
-    private static final int HEAP_PER_DOWNLOADS = 64;
+    private static final int HEAP_PER_TRANSFERS = 16;
+    /**
+     * The bytes of one user's running downloads from a local store. More would gain nothing, but exhaust the buffer
+     * pool. A cluster needs many more in flight to hide its latency.
+     */
+    private static final long LOCAL_DOWNLOADS_BYTES = 16 << 20;
 
     private static final int MAX_USERS = 10_000;
     private static final int REQUEST_BYTES = 56 << 10;
@@ -163,6 +166,7 @@ final class AdmissionControl {
 
     private final Reactor reactor;
     private final long heapBytes;
+    private final long downloadsBytes;
     private final FairScheduler scheduler;
     private final MemoryBudgets ofUsers;
     /** The budgets of anonymous requests. Separate, because one client can use any number of addresses. */
@@ -170,9 +174,10 @@ final class AdmissionControl {
 
     private final Map<String, UserQueueAndBudgets> shares = new LruMap<>(MAX_USERS);
 
-    AdmissionControl(Reactor reactor, @Nullable LongSupplier cpuNanos, long heapBytes) {
+    AdmissionControl(Reactor reactor, @Nullable LongSupplier cpuNanos, long heapBytes, boolean hasLocalStore) {
         this.reactor = reactor;
         this.heapBytes = heapBytes;
+        downloadsBytes = Math.min(heapBytes / HEAP_PER_TRANSFERS, hasLocalStore ? LOCAL_DOWNLOADS_BYTES : heapBytes);
         scheduler = new FairScheduler(reactor, cpuNanos);
         ofUsers = new MemoryBudgets(reactor, heapBytes / 4, 0);
         ofAnonymous = new MemoryBudgets(reactor, heapBytes / 8, heapBytes / 64);
@@ -199,8 +204,8 @@ final class AdmissionControl {
                         pool.waiting.newAccount(),
                         pool.spare.newAccount(),
                         new RequestBodyBudget(heapBytes),
-                        new TransferQueue(reactor, heapBytes / HEAP_PER_UPLOADS),
-                        new TransferQueue(reactor, heapBytes / HEAP_PER_DOWNLOADS)));
+                        new TransferQueue(reactor, heapBytes / HEAP_PER_TRANSFERS),
+                        new TransferQueue(reactor, downloadsBytes)));
         if (sender.user() != null || !target.isService()) { // A proxy's health checks are not contention.
             share.lane.compete();
         }

@@ -137,7 +137,7 @@ public final class S3Service {
             S3ServiceOptions options,
             @Nullable LongSupplier cpuNanos,
             @Nullable S3Service main) {
-        this.admission = new AdmissionControl(reactor, cpuNanos, gateway.heapBytes());
+        this.admission = new AdmissionControl(reactor, cpuNanos, gateway.heapBytes(), gateway.hasLocalStore());
         this.anonymousDocuments = new RequestBodyBudget(gateway.heapBytes());
         this.reactor = reactor;
         this.routes = new Routes(reactor, options.apis(), gateway.heapBytes());

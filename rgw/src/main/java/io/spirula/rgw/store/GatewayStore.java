@@ -33,6 +33,11 @@ public interface GatewayStore extends AutoCloseable {
         return DataBufferPool.NONE;
     }
 
+    /** Returns whether the data is on this machine, so that a few reads in flight reach the store's full speed. */
+    default boolean isLocal() {
+        return false;
+    }
+
     /**
      * Rejects a new object if the pool of its bucket index or of its data is known to be full. A full store still
      * accepts small index writes, so that deletions work. Without this check it would also accept small objects, which

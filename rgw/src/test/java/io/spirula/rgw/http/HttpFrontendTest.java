@@ -151,6 +151,13 @@ class HttpFrontendTest {
     }
 
     @Test
+    void eachOfManyPipelinedRequestsGetsItsAnswer() throws IOException {
+        String answers = answer("GET / HTTP/1.1\r\n\r\n".repeat(2000) + "GET /" + LAST);
+        assertThat(answers.lines().filter(line -> line.startsWith("HTTP/1.1 200")))
+                .hasSize(2001);
+    }
+
+    @Test
     void aSilentClientLosesItsConnection() throws IOException {
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         listenWith(
@@ -260,6 +267,30 @@ class HttpFrontendTest {
     }
 
     @Test
+    void thePortsShareOneLimitAndOnlyAnUnusedConnectionMakesRoom() throws Exception {
+        var admission = new ConnectionAdmission(new HttpFrontend.Limits(Duration.ofMinutes(1), 1));
+        var handlers = List.of(
+                new HttpFrontend.ReactorHandler(reactor, _ -> CompletableFuture.completedFuture(Response.of(200))));
+        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        frontend.close();
+        frontend = HttpFrontend.listen(handlers, anyPort, null, admission);
+
+        try (HttpFrontend other = HttpFrontend.listen(handlers, anyPort, null, admission)) {
+            long start = System.nanoTime();
+            try (Socket silent = new Socket(anyPort.getAddress(), other.port())) {
+                silent.setSoTimeout(PATIENCE_MS);
+                while (admission.connections() == 0 || !answer("GET /" + LAST).startsWith("HTTP/1.1 200")) {
+                    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(PATIENCE_MS));
+                    Thread.sleep(50);
+                }
+                assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(1));
+                assertThat(silent.getInputStream().read()).isEqualTo(-1);
+            }
+        }
+        assertThat(admission.evictions()).isPositive();
+    }
+
+    @Test
     void anEvictedConnectionFinishesItsRequestWithinADeadline() throws Exception {
         BlockingQueue<CompletableFuture<Response>> pending = new LinkedBlockingQueue<>();
         listenWith(new HttpFrontend.Limits(Duration.ofMinutes(1), 2), request -> {
@@ -299,12 +330,9 @@ class HttpFrontendTest {
 
     @Test
     void theConnectionLimitFollowsTheHeapAndTheFileDescriptors() {
-        assertThat(HttpFrontend.Limits.of(256L << 20, 1 << 20, 1).maxConnections())
-                .isEqualTo(4096);
-        assertThat(HttpFrontend.Limits.of(2L << 30, 1 << 20, 1).maxConnections())
-                .isEqualTo(16_384);
-        assertThat(HttpFrontend.Limits.of(2L << 30, 6000, 1).maxConnections()).isEqualTo(4000);
-        assertThat(HttpFrontend.Limits.of(2L << 30, 6000, 2).maxConnections()).isEqualTo(2000);
+        assertThat(HttpFrontend.Limits.of(256L << 20, 1 << 20).maxConnections()).isEqualTo(4096);
+        assertThat(HttpFrontend.Limits.of(2L << 30, 1 << 20).maxConnections()).isEqualTo(16_384);
+        assertThat(HttpFrontend.Limits.of(2L << 30, 6000).maxConnections()).isEqualTo(3000);
     }
 
     /** Proxies such as nginx speak this version unless they are told otherwise. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class AdmissionControlTest {
     private final VirtualReactor reactor = new VirtualReactor();
     private long cpuNanos;
-    private final AdmissionControl admission = new AdmissionControl(reactor, () -> cpuNanos, 512 << 20);
+    private final AdmissionControl admission = new AdmissionControl(reactor, () -> cpuNanos, 512 << 20, false);
 
     private CompletableFuture<Response> send(
             String user, Function<AdmissionControl.AdmittedRequest, CompletableFuture<Response>> work) {

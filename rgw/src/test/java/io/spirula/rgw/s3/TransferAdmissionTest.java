@@ -21,13 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order in which uploads and downloads start. With this heap, four large ones of a user run at a time. */
 class TransferAdmissionTest {
     private static final long LARGE = 64 << 20;
 
     private final VirtualReactor reactor = new VirtualReactor();
-    private final AdmissionControl admission = new AdmissionControl(reactor, null, 256 << 20);
+    private AdmissionControl admission = new AdmissionControl(reactor, null, 256 << 20, false);
     /** The answers of the uploads that have started, and wait for the store. */
     private final List<CompletableFuture<Response>> storing = new ArrayList<>();
 
@@ -84,6 +86,15 @@ class TransferAdmissionTest {
         assertThat(storing)
                 .as("the small upload and the other user's have started")
                 .hasSize(8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 4", "false, 16"})
+    void aLargeHeapRunsMoreDownloadsAtOnceOnlyFromACluster(boolean hasLocalStore, int running) {
+        admission = new AdmissionControl(reactor, null, 1 << 30, hasLocalStore);
+        assertThat(Stream.generate(() -> download(new CompletableFuture<>())).limit(20))
+                .filteredOn(CompletableFuture::isDone)
+                .hasSize(running);
     }
 
     @Test

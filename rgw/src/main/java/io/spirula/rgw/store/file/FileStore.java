@@ -281,6 +281,11 @@ public final class FileStore implements GatewayStore {
     }
 
     @Override
+    public boolean isLocal() {
+        return true;
+    }
+
+    @Override
     public DataBufferPool buffers() {
         return buffers;
     }
