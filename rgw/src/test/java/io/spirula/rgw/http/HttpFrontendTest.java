@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -279,15 +280,22 @@ class HttpFrontendTest {
             long start = System.nanoTime();
             try (Socket silent = new Socket(anyPort.getAddress(), other.port())) {
                 silent.setSoTimeout(PATIENCE_MS);
-                while (admission.connections() == 0 || !answer("GET /" + LAST).startsWith("HTTP/1.1 200")) {
+                while (admission.connections() == 0 || !servesANewConnection()) {
                     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(PATIENCE_MS));
-                    Thread.sleep(50);
                 }
                 assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(1));
                 assertThat(silent.getInputStream().read()).isEqualTo(-1);
             }
         }
         assertThat(admission.evictions()).isPositive();
+    }
+
+    private boolean servesANewConnection() throws IOException {
+        try {
+            return answer("GET /" + LAST).startsWith("HTTP/1.1 200");
+        } catch (SocketException _) {
+            return false; // The previous connection had not ended yet, so this one was closed at once.
+        }
     }
 
     @Test
