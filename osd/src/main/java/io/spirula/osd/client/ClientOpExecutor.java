@@ -577,7 +577,7 @@ final class ClientOpExecutor {
 
     /** Returns the buffers of a read that nobody receives to their pools. */
     private static void discardIfRead(ClientOp op, Bytes output) {
-        if (!op.traits().writes()) {
+        if (!op.writes()) {
             PooledBuffer.discard(output);
         }
     }
