@@ -66,7 +66,7 @@ public final class GatewayServer implements AutoCloseable {
     private final KafkaSender kafka;
     private final WorkerThreads workers;
     private final List<HttpFrontend> frontends = new ArrayList<>();
-    private final ConnectionAdmission connections = new ConnectionAdmission(limits());
+    private final ConnectionAdmission connections;
     private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -80,6 +80,7 @@ public final class GatewayServer implements AutoCloseable {
         this.otherZones = otherZones;
         this.gateway = site.gateway();
         workers = new WorkerThreads(reactor);
+        connections = new ConnectionAdmission(limits(), reactor.clock());
         gateway.shareHeap(reactors.size());
         addressing = new RequestTargetParser(settings.domains(), settings.websites());
         service = new S3Service(

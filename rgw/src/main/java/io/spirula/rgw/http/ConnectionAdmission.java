@@ -2,6 +2,8 @@ package io.spirula.rgw.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import java.net.InetSocketAddress;
@@ -31,8 +33,6 @@ public final class ConnectionAdmission {
      */
     private static final Duration UNUSED = Duration.ofSeconds(1);
 
-    private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
-
     private final HttpFrontend.Limits limits;
     private final FairConnectionLimit<Channel> shares;
     /** One permit for each evicted connection whose request may still finish. */
@@ -41,11 +41,12 @@ public final class ConnectionAdmission {
     private final Semaphore refusing;
 
     private final AtomicLong open = new AtomicLong();
+    private final LogRateLimiter warnings;
     private long evictions;
-    private long nextWarningNanos;
 
-    public ConnectionAdmission(HttpFrontend.Limits limits) {
+    public ConnectionAdmission(HttpFrontend.Limits limits, Clock clock) {
         this.limits = limits;
+        warnings = new LogRateLimiter(clock, 1);
         shares = new FairConnectionLimit<>(
                 limits.maxConnections(), ConnectionAdmission::isUnused, ConnectionAdmission::isSilent);
         finishing = new Semaphore(Math.ceilDiv(limits.maxConnections(), 8));
@@ -79,8 +80,8 @@ public final class ConnectionAdmission {
         if (evicted == null) {
             return;
         }
+        countEviction();
         EventLoop loop = evicted.eventLoop();
-        countEviction(loop.ticker().nanoTime());
         if (loop.inEventLoop()) {
             evict(evicted);
         } else {
@@ -88,15 +89,13 @@ public final class ConnectionAdmission {
         }
     }
 
-    private synchronized void countEviction(long nowNanos) {
-        if (evictions++ == 0 || nowNanos - nextWarningNanos >= 0) {
-            nextWarningNanos = nowNanos + WARNING_PAUSE.toNanos();
-            LOG.warn(
-                    "all {} connections are in use, and {} have been ended or refused so far; more heap and more open"
-                            + " files raise the limit",
-                    limits.maxConnections(),
-                    evictions);
-        }
+    private synchronized void countEviction() {
+        evictions++;
+        warnings.log(
+                this,
+                LOG::warn,
+                () -> "all " + limits.maxConnections() + " connections are in use, and " + evictions
+                        + " have been ended or refused so far; more heap and more open files raise the limit");
     }
 
     /**

@@ -91,8 +91,8 @@ public final class HttpFrontend implements AutoCloseable {
             Limits limits,
             HttpHandler handler)
             throws IOException {
-        return listen(
-                List.of(new ReactorHandler(reactor, handler)), address, certificate, new ConnectionAdmission(limits));
+        var admission = new ConnectionAdmission(limits, reactor.clock());
+        return listen(List.of(new ReactorHandler(reactor, handler)), address, certificate, admission);
     }
 
     /**

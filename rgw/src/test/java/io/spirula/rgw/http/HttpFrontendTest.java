@@ -269,7 +269,7 @@ class HttpFrontendTest {
 
     @Test
     void thePortsShareOneLimitAndOnlyAnUnusedConnectionMakesRoom() throws Exception {
-        var admission = new ConnectionAdmission(new HttpFrontend.Limits(Duration.ofMinutes(1), 1));
+        var admission = new ConnectionAdmission(new HttpFrontend.Limits(Duration.ofMinutes(1), 1), reactor.clock());
         var handlers = List.of(
                 new HttpFrontend.ReactorHandler(reactor, _ -> CompletableFuture.completedFuture(Response.of(200))));
         var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
