@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -234,7 +235,8 @@ class StoreRebuildTest {
             try (Stream<Path> files = Files.list(copy.resolve("db"))) {
                 large = files.filter(f ->
                                 f.toString().matches(".*\\.sst") && f.toFile().length() > 4096)
-                        .sorted()
+                        // Column families are flushed in parallel, so the numbers of their files differ between runs.
+                        .sorted(Comparator.comparingLong(f -> f.toFile().length()))
                         .toList();
             }
             Path file = large.get(random.nextInt(large.size()));
