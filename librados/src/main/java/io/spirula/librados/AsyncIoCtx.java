@@ -26,11 +26,14 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.librados.objecter.ObjectNotify;
 import io.spirula.librados.objecter.Operation;
 import io.spirula.librados.objecter.OperationTarget;
+import java.nio.ByteBuffer;
+import java.nio.ReadOnlyBufferException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -106,61 +109,145 @@ public final class AsyncIoCtx {
         return new LazyObjectLabel(object, pool, settings.namespace());
     }
 
-    /** Writes a part of an object. Creates the object if it does not exist. */
+    /**
+     * Writes a part of an object. Creates the object if it does not exist. Ceph: rados_aio_write.
+     *
+     * @param object the object's name
+     * @param offset the first byte in the object
+     * @param data the bytes to write
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> write(Bytes object, long offset, Bytes data) {
         return run(object, new WriteOperation().write(offset, data));
     }
 
-    /** Replaces all data of an object. Creates the object if it does not exist. */
+    /**
+     * Writes the remaining bytes of a buffer to a part of an object, and moves the buffer's position to its limit. The
+     * bytes are copied, so the caller may reuse the buffer at once. Ceph: rados_aio_write.
+     *
+     * @param object the object's name
+     * @param offset the first byte to write in the object
+     * @param source the data
+     * @return a future that completes when the write is durable
+     */
+    public CompletableFuture<Void> write(Bytes object, long offset, ByteBuffer source) {
+        if (source.remaining() > MAX_OBJECT_BYTES) {
+            return tooLarge(object);
+        }
+        byte[] data = new byte[source.remaining()];
+        source.get(data);
+        return write(object, offset, Bytes.wrap(data));
+    }
+
+    /**
+     * Replaces all data of an object. Creates the object if it does not exist. Ceph: rados_aio_write_full.
+     *
+     * @param object the object's name
+     * @param data the bytes to write
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> writeFull(Bytes object, Bytes data) {
         return run(object, new WriteOperation().writeFull(data));
     }
 
-    /** Appends data to an object. Creates the object if it does not exist. */
+    /**
+     * Appends data to an object. Creates the object if it does not exist. Ceph: rados_aio_append.
+     *
+     * @param object the object's name
+     * @param data the bytes to write
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> append(Bytes object, Bytes data) {
         return run(object, new WriteOperation().append(data));
     }
 
+    /**
+     * Truncates an object, or extends it with zeros. Ceph: rados_trunc.
+     *
+     * @param object the object's name
+     * @param size the new size in bytes
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> truncate(Bytes object, long size) {
         return run(object, new WriteOperation().truncate(size));
     }
 
+    /**
+     * Fills a range with zeros. Ceph: rados_write_op_zero.
+     *
+     * @param object the object's name
+     * @param offset the first byte in the object
+     * @param length the number of bytes
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> zero(Bytes object, long offset, long length) {
         return run(object, new WriteOperation().zero(offset, length));
     }
 
     /**
-     * Creates an empty object.
+     * Creates an empty object. Ceph: rados_write_op_create.
      *
+     * @param object the object's name
      * @param exclusive whether to fail with EEXIST if the object exists
+     * @return a future that completes when that is done
      */
     public CompletableFuture<Void> create(Bytes object, boolean exclusive) {
         return run(object, new WriteOperation().create(exclusive));
     }
 
-    /** Removes an object. Fails with ENOENT if it does not exist. */
+    /**
+     * Removes an object. Fails with ENOENT if it does not exist. Ceph: rados_aio_remove.
+     *
+     * @param object the object's name
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> remove(Bytes object) {
         return run(object, new WriteOperation().remove());
     }
 
-    /** Sets an extended attribute. Creates the object if it does not exist. */
+    /**
+     * Sets an extended attribute. Creates the object if it does not exist. Ceph: rados_aio_setxattr.
+     *
+     * @param object the object's name
+     * @param name the attribute's name
+     * @param value the attribute's value
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> setXattr(Bytes object, String name, Bytes value) {
         return run(object, new WriteOperation().setXattr(name, value));
     }
 
-    /** Removes an extended attribute of an object. */
+    /**
+     * Removes an extended attribute of an object. Ceph: rados_aio_rmxattr.
+     *
+     * @param object the object's name
+     * @param name the attribute's name
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> removeXattr(Bytes object, String name) {
         return run(object, new WriteOperation().removeXattr(name));
     }
 
-    /** Sets omap entries of an object, and keeps its other entries. Creates the object if it does not exist. */
+    /**
+     * Sets omap entries of an object, and keeps its other entries. Creates the object if it does not exist. Ceph:
+     * rados_write_op_omap_set.
+     *
+     * @param object the object's name
+     * @param entries the values by key
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> setOmap(Bytes object, Map<Bytes, Bytes> entries) {
         return run(object, new WriteOperation().setOmap(entries));
     }
 
     /**
      * Reads up to {@code length} bytes from {@code offset} on, and fewer if the object ends before. A length of 0 reads
-     * to the end of the object.
+     * to the end of the object. Ceph: rados_aio_read.
+     *
+     * @param object the object's name
+     * @param offset the first byte in the object
+     * @param length the most bytes to read, or 0 for all
+     * @return a future of the bytes
      */
     public CompletableFuture<Bytes> read(Bytes object, long offset, int length) {
         ReadOperation op = new ReadOperation();
@@ -168,29 +255,101 @@ public final class AsyncIoCtx {
         return start(object, op, OsdOp.FLAG_READ, AsyncIoCtx::firstOutput);
     }
 
-    /** Returns an object's size and modification time. Fails with ENOENT if the object does not exist. */
+    /**
+     * Reads a part of an object into the remaining space of a buffer, and advances the buffer's position. The caller
+     * must not use the buffer until the future completes. Ceph: rados_aio_read.
+     *
+     * @param object the object's name
+     * @param offset the first byte to read in the object
+     * @param target the buffer, on the heap or direct
+     * @return a future of the number of bytes read, which leave space in the buffer only at the object's end
+     * @throws java.nio.ReadOnlyBufferException if the buffer is read-only
+     */
+    public CompletableFuture<Integer> read(Bytes object, long offset, ByteBuffer target) {
+        if (target.isReadOnly()) {
+            throw new ReadOnlyBufferException();
+        }
+        ReadOperation op = new ReadOperation();
+        op.read(offset, Math.max(1, target.remaining())); // A length of 0 would read the whole object.
+        return start(object, op, OsdOp.FLAG_READ, reply -> {
+            Bytes data = firstOutput(reply);
+            int length = Math.min(data.size(), target.remaining());
+            target.put(data.backingArray(), data.backingOffset(), length);
+            return length;
+        });
+    }
+
+    /**
+     * Reads the parts of a range that are allocated, and skips its holes. A part may contain zeros, too. Ceph:
+     * IoCtx::aio_sparse_read.
+     *
+     * @param object the object's name
+     * @param offset the first byte
+     * @param length the most bytes to read; 0 reads nothing
+     * @return a future of the parts, by their offsets in the object
+     */
+    public CompletableFuture<NavigableMap<Long, Bytes>> sparseRead(Bytes object, long offset, int length) {
+        ReadOperation op = new ReadOperation();
+        return one(object, op, op.sparseRead(offset, length));
+    }
+
+    /**
+     * Returns an object's size and modification time. Fails with ENOENT if the object does not exist. Ceph:
+     * rados_aio_stat2.
+     *
+     * @param object the object's name
+     * @return a future of the size and the modification time
+     */
     public CompletableFuture<ObjectStat> stat(Bytes object) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.stat());
     }
 
+    /**
+     * Reads an extended attribute. Fails with ENODATA if it does not exist. Ceph: rados_aio_getxattr.
+     *
+     * @param object the object's name
+     * @param name the attribute's name
+     * @return a future of the attribute's value
+     */
     public CompletableFuture<Bytes> xattr(Bytes object, String name) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.xattr(name));
     }
 
-    /** Returns all extended attributes of an object by name. */
+    /**
+     * Returns all extended attributes of an object by name. Ceph: rados_aio_getxattrs.
+     *
+     * @param object the object's name
+     * @return a future of the values by name
+     */
     public CompletableFuture<Map<Bytes, Bytes>> xattrs(Bytes object) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.xattrs());
     }
 
+    /**
+     * Reads a page of an object's omap. Ceph: rados_read_op_omap_get_vals2.
+     *
+     * @param object the object's name
+     * @param after the key after which the page begins; empty for the first page
+     * @param max the most entries in the page
+     * @return a future of the entries in the order of their keys
+     */
     public CompletableFuture<ReadOperation.OmapPage> omap(Bytes object, Bytes after, int max) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.omap(after, Bytes.EMPTY, max));
     }
 
-    /** Calls a method of an object class, which may change the object. */
+    /**
+     * Calls a method of an object class, which may change the object. Ceph: rados_aio_exec.
+     *
+     * @param object the object's name
+     * @param objectClass the name of the object class, such as {@code lock}
+     * @param method the name of its method
+     * @param input the method's encoded arguments
+     * @return a future of the method's output
+     */
     public CompletableFuture<Bytes> exec(Bytes object, String objectClass, String method, Bytes input) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.exec(objectClass, method, input));
@@ -198,17 +357,24 @@ public final class AsyncIoCtx {
 
     /**
      * Registers a watch: {@code handler} gets every notification of the object's watchers from now on. The object must
-     * exist.
+     * exist. Ceph: rados_aio_watch2.
+     *
+     * @param object the object's name
+     * @param handler gets the notifications
+     * @return a future of the watch, which the caller must close
      */
     public CompletableFuture<Watch> watch(Bytes object, WatchHandler handler) {
         return watch(object, handler, Duration.ZERO);
     }
 
     /**
-     * Registers a watch on an object, with an explicit watch timeout.
+     * Registers a watch on an object, with an explicit watch timeout. Ceph: rados_aio_watch2.
      *
+     * @param object the object's name
+     * @param handler gets the notifications
      * @param watchTimeout the time after which the cluster ends the watch if this client is silent; zero for the
      *     cluster's default (osd_client_watch_timeout)
+     * @return a future of the watch, which the caller must close
      */
     public CompletableFuture<Watch> watch(Bytes object, WatchHandler handler, Duration watchTimeout) {
         if (object.isEmpty()) {
@@ -218,14 +384,26 @@ public final class AsyncIoCtx {
         return begin(0, what, () -> new Watch(this, target(object), what, watchTimeout, handler).registered);
     }
 
-    /** Notifies all watchers of an object and waits for their replies, up to client_notify_timeout. */
+    /**
+     * Notifies all watchers of an object and waits for their replies, up to client_notify_timeout. Ceph:
+     * rados_aio_notify.
+     *
+     * @param object the object's name
+     * @param payload the data for the watchers
+     * @return a future of the replies, and the watchers that did not reply
+     */
     public CompletableFuture<NotifyReplies> notify(Bytes object, Bytes payload) {
         return notify(object, payload, client.settings.notifyTimeout);
     }
 
     /**
      * Notifies all watchers of an object. Watchers that have not replied within the timeout are listed in the result;
-     * they do not cause an error.
+     * they do not cause an error. Ceph: rados_aio_notify.
+     *
+     * @param object the object's name
+     * @param payload the data for the watchers
+     * @param notifyTimeout the time to wait for the watchers, in whole seconds and at least one
+     * @return a future of the replies, and the watchers that did not reply
      */
     public CompletableFuture<NotifyReplies> notify(Bytes object, Bytes payload, Duration notifyTimeout) {
         if (object.isEmpty()) {
@@ -244,14 +422,19 @@ public final class AsyncIoCtx {
 
                 @Override
                 public void failed(int errno, String reason) {
-                    replies.completeExceptionally(new RadosException(errno, reason));
+                    replies.completeExceptionally(RadosException.of(errno, reason));
                 }
             });
             return replies;
         });
     }
 
-    /** Lists the clients that watch an object. */
+    /**
+     * Lists the clients that watch an object. Ceph: IoCtx::list_watchers.
+     *
+     * @param object the object's name
+     * @return a future of the watchers
+     */
     public CompletableFuture<List<ListWatchersResponse.Watcher>> listWatchers(Bytes object) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.listWatchers());
@@ -259,7 +442,11 @@ public final class AsyncIoCtx {
 
     /**
      * Takes an advisory lock for one locker. Creates the object if it does not exist. Fails with EBUSY if another
-     * locker holds the lock.
+     * locker holds the lock. Ceph: rados_lock_exclusive.
+     *
+     * @param object the object's name
+     * @param request the lock's name, and how it is taken
+     * @return a future that completes when that is done
      */
     public CompletableFuture<Void> lockExclusive(Bytes object, LockRequest request) {
         return lock(object, LockType.EXCLUSIVE, request);
@@ -267,7 +454,11 @@ public final class AsyncIoCtx {
 
     /**
      * Takes an advisory lock that several lockers can hold. Creates the object if it does not exist. Fails with EBUSY
-     * if the lock is held exclusively or with another tag.
+     * if the lock is held exclusively or with another tag. Ceph: rados_lock_shared.
+     *
+     * @param object the object's name
+     * @param request the lock's name, and how it is taken
+     * @return a future that completes when that is done
      */
     public CompletableFuture<Void> lockShared(Bytes object, LockRequest request) {
         return lock(object, LockType.SHARED, request);
@@ -282,12 +473,28 @@ public final class AsyncIoCtx {
         return run(object, op);
     }
 
-    /** Releases a lock of this client. Fails with ENOENT if this client does not hold it with this cookie. */
+    /**
+     * Releases a lock of this client. Fails with ENOENT if this client does not hold it with this cookie. Ceph:
+     * rados_aio_unlock.
+     *
+     * @param object the object's name
+     * @param name the lock's name
+     * @param cookie the cookie with which the lock was taken
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> unlock(Bytes object, String name, String cookie) {
         return callLock(object, "unlock", out -> out.string(name).string(cookie));
     }
 
-    /** Releases a lock that any client holds. Fails with ENOENT if {@code locker} does not hold it. */
+    /**
+     * Releases a lock that any client holds. Fails with ENOENT if {@code locker} does not hold it. Ceph:
+     * rados_break_lock.
+     *
+     * @param object the object's name
+     * @param name the lock's name
+     * @param locker the locker, from {@link #lockInfo}
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> breakLock(Bytes object, String name, LockInfo.LockerId locker) {
         Consumer<Encoder> input =
                 out -> out.string(name).put(EntityId.CODEC, locker.client()).bytes(locker.cookie());
@@ -300,11 +507,18 @@ public final class AsyncIoCtx {
         return run(object, op);
     }
 
-    private static Bytes lockInput(Consumer<Encoder> fields) {
+    static Bytes lockInput(Consumer<Encoder> fields) {
         return new Encoder().struct(1, 1, fields).toBytes();
     }
 
-    /** Returns the type and the lockers of a lock. It has no lockers if it is free or was never taken. */
+    /**
+     * Returns the type and the lockers of a lock. It has no lockers if it is free or was never taken. Ceph:
+     * rados_list_lockers.
+     *
+     * @param object the object's name
+     * @param name the lock's name
+     * @return a future of the lock's type and lockers
+     */
     public CompletableFuture<LockInfo> lockInfo(Bytes object, String name) {
         ReadOperation op = new ReadOperation();
         Step<Bytes> info = op.exec("lock", "get_info", lockInput(out -> out.string(name)));
@@ -315,13 +529,24 @@ public final class AsyncIoCtx {
     /**
      * Takes a lock like {@link #lockExclusive}, and renews it until the returned {@link HeldLock} is closed. If
      * renewals stop, the lock expires after the request's duration, or after 30 s if that is zero. A request without a
-     * cookie gets one that is unique within this client. Cancelling the future releases the lock.
+     * cookie gets one that is unique within this client. Cancelling the future releases the lock. Ceph:
+     * rados_lock_exclusive.
+     *
+     * @param object the object's name
+     * @param request the lock's name, and how it is taken
+     * @return a future of the lock, which the caller must close
      */
     public CompletableFuture<HeldLock> holdExclusive(Bytes object, LockRequest request) {
         return hold(object, LockType.EXCLUSIVE, request);
     }
 
-    /** Takes a lock like {@link #lockShared}, and renews it like {@link #holdExclusive}. */
+    /**
+     * Takes a lock like {@link #lockShared}, and renews it like {@link #holdExclusive}. Ceph: rados_lock_shared.
+     *
+     * @param object the object's name
+     * @param request the lock's name, and how it is taken
+     * @return a future of the lock, which the caller must close
+     */
     public CompletableFuture<HeldLock> holdShared(Bytes object, LockRequest request) {
         return hold(object, LockType.SHARED, request);
     }
@@ -343,26 +568,34 @@ public final class AsyncIoCtx {
 
     /**
      * Takes a snapshot of the whole pool. Fails with EEXIST if the pool has one with this name, and with EINVAL if its
-     * snapshots are self-managed.
+     * snapshots are self-managed. Ceph: rados_ioctx_snap_create.
+     *
+     * @param name the snapshot's name
+     * @return a future of the new snapshot
      */
     public CompletableFuture<PoolSnap> createSnapshot(String name) {
         return call(() -> client.newestMap().thenCompose(map -> {
             if (find(map, name).isPresent()) {
-                throw new RadosException(Errno.EEXIST, what(name));
+                throw RadosException.of(Errno.EEXIST, what(name));
             }
             return client.changePool(PoolOp.CREATE_SNAP, pool.id, 0, name, what(name))
                     .thenCompose(reply -> findSnapshot(name));
         }));
     }
 
-    /** Returns a snapshot of the whole pool. Fails with ENOENT if it does not exist. */
+    /**
+     * Returns a snapshot of the whole pool. Fails with ENOENT if it does not exist. Ceph: rados_ioctx_snap_lookup.
+     *
+     * @param name the snapshot's name
+     * @return a future of the snapshot
+     */
     public CompletableFuture<PoolSnap> snapshot(String name) {
         return call(() -> findSnapshot(name));
     }
 
     private CompletableFuture<PoolSnap> findSnapshot(String name) {
         return client.mapWith(map -> find(map, name).isPresent())
-                .thenApply(map -> find(map, name).orElseThrow(() -> new RadosException(Errno.ENOENT, what(name))));
+                .thenApply(map -> find(map, name).orElseThrow(() -> RadosException.of(Errno.ENOENT, what(name))));
     }
 
     private Optional<PoolSnap> find(OsdMap map, String snapshot) {
@@ -381,7 +614,12 @@ public final class AsyncIoCtx {
         return "snapshot '" + snapshot + "' of pool '" + pool.name + "'";
     }
 
-    /** Removes a snapshot of the whole pool. Fails with ENOENT if it does not exist. */
+    /**
+     * Removes a snapshot of the whole pool. Fails with ENOENT if it does not exist. Ceph: rados_ioctx_snap_remove.
+     *
+     * @param name the snapshot's name
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> removeSnapshot(String name) {
         return call(() -> findSnapshot(name)
                 .thenCompose(s -> client.changePool(PoolOp.DELETE_SNAP, pool.id, 0, name, what(name)))
@@ -391,7 +629,9 @@ public final class AsyncIoCtx {
     /**
      * Creates a self-managed snapshot and returns its id. The snapshot preserves each object as it is before the
      * object's first write whose {@link SnapContext} includes this id. Fails with EINVAL if the pool uses pool
-     * snapshots.
+     * snapshots. Ceph: rados_ioctx_selfmanaged_snap_create.
+     *
+     * @return a future of the snapshot's id
      */
     public CompletableFuture<Long> createSelfManagedSnapshot() {
         String what = "a snapshot in pool '" + pool.name + "'";
@@ -404,7 +644,12 @@ public final class AsyncIoCtx {
                 .thenApply(reply -> new Decoder(Objects.requireNonNullElse(reply.response(), Bytes.EMPTY)).u64()));
     }
 
-    /** Removes a self-managed snapshot. The cluster deletes its data. */
+    /**
+     * Removes a self-managed snapshot. The cluster deletes its data. Ceph: rados_ioctx_selfmanaged_snap_remove.
+     *
+     * @param snapshot the snapshot's id
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> removeSelfManagedSnapshot(long snapshot) {
         String what = "snapshot " + Long.toUnsignedString(snapshot) + " in pool '" + pool.name + "'";
         return call(() -> client.changePool(
@@ -416,24 +661,48 @@ public final class AsyncIoCtx {
                 .thenAccept(reply -> {}));
     }
 
-    /** Rolls an object back to a snapshot. Removes the object if it did not exist then. */
+    /**
+     * Rolls an object back to a snapshot. Removes the object if it did not exist then. Ceph:
+     * rados_ioctx_selfmanaged_snap_rollback.
+     *
+     * @param object the object's name
+     * @param snapshot the snapshot's id
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> rollback(Bytes object, long snapshot) {
         return run(object, new WriteOperation().rollback(snapshot));
     }
 
-    /** Lists an object's clones, which contain its data in snapshots, and its head. */
+    /**
+     * Lists an object's clones, which contain its data in snapshots, and its head. Ceph: IoCtx::list_snaps.
+     *
+     * @param object the object's name
+     * @return a future of the clones and the head
+     */
     public CompletableFuture<ListSnapsResponse> listSnaps(Bytes object) {
         ReadOperation op = new ReadOperation();
         Step<ListSnapsResponse> snaps = op.listSnaps();
         return with(settings.atSnapshot(ObjectId.SNAPDIR)).one(object, op, snaps);
     }
 
-    /** Runs the steps of a compound read atomically on one object. */
+    /**
+     * Runs the steps of a compound read atomically on one object. Ceph: rados_aio_read_op_operate.
+     *
+     * @param object the object's name
+     * @param operation the steps
+     * @return a future of the results of the steps
+     */
     public CompletableFuture<OperationResult> operate(Bytes object, ReadOperation operation) {
         return start(object, operation, OsdOp.FLAG_READ, OperationResult::new);
     }
 
-    /** Applies the steps of a compound write atomically to one object. */
+    /**
+     * Applies the steps of a compound write atomically to one object. Ceph: rados_aio_write_op_operate.
+     *
+     * @param object the object's name
+     * @param operation the steps
+     * @return a future of the results of the steps
+     */
     public CompletableFuture<OperationResult> operate(Bytes object, WriteOperation operation) {
         return operate(object, operation, 0);
     }
@@ -469,7 +738,7 @@ public final class AsyncIoCtx {
             return failed(Errno.EINVAL, "an object needs a name");
         }
         if (operation.inputBytes > MAX_OBJECT_BYTES) {
-            return failed(Errno.EFBIG, "an object holds at most 128 MiB: " + what(object));
+            return tooLarge(object);
         }
         boolean isWrite = (flags & OsdOp.FLAG_WRITE) != 0;
         if (isWrite && settings.snapshot() != ObjectId.HEAD) {
@@ -477,7 +746,16 @@ public final class AsyncIoCtx {
         }
         Object what =
                 operation.lastCall.isEmpty() ? what(object) : what(object) + ", in a call of " + operation.lastCall;
-        return submit(target(object), what, operation, flags, read);
+        int ofSettings = isWrite
+                ? settings.fullTry() ? OsdOp.FLAG_FULL_TRY : 0
+                : settings.readPolicy() != ReadPolicy.PRIMARY && operation.suitsReplicas()
+                        ? settings.readPolicy().flag
+                        : 0;
+        return submit(target(object), what, operation, flags | ofSettings, read);
+    }
+
+    private <T> CompletableFuture<T> tooLarge(Bytes object) {
+        return failed(Errno.EFBIG, "an object holds at most 128 MiB, but a Striper stores any size: " + what(object));
     }
 
     private <T> CompletableFuture<T> submit(
@@ -486,13 +764,19 @@ public final class AsyncIoCtx {
             return CompletableFuture.failedFuture(RadosClient.closedException());
         }
         int cost = client.throttle.cost(steps.inputBytes);
-        OperationFuture<T> call = new OperationFuture<>(what, read, client, cost, callbacks);
         boolean isWrite = (flags & OsdOp.FLAG_WRITE) != 0;
+        OperationFuture<T> call =
+                new OperationFuture<>(what, read, isWrite || !steps.lastCall.isEmpty(), client, cost, callbacks);
+        if (!client.listeners.isEmpty()) {
+            Bytes object = where instanceof OperationTarget.OfObject o ? o.name() : Bytes.EMPTY;
+            call.observe(new OperationListener.Request(
+                    steps.name(), pool.name, where.namespace(), object, steps.inputBytes));
+        }
         SnapContext snaps = isWrite ? settings.snapContext() : SnapContext.EMPTY;
         Instant mtime = isWrite ? client.reactor.clock().now() : Instant.EPOCH;
         Operation operation =
                 new Operation(where, List.copyOf(steps.ops), flags, snaps, settings.snapshot(), mtime, timeout(), call);
-        client.admit(cost, timeout(), what, () -> client.objecter.submit(operation), call::refused);
+        client.admit(cost, timeout(), what, () -> client.objecter.submit(operation), call::fail);
         return call;
     }
 
@@ -516,7 +800,7 @@ public final class AsyncIoCtx {
     }
 
     private static <T> CompletableFuture<T> failed(int errno, String what) {
-        return CompletableFuture.failedFuture(new RadosException(errno, what));
+        return CompletableFuture.failedFuture(RadosException.of(errno, what));
     }
 
     /**
@@ -524,7 +808,9 @@ public final class AsyncIoCtx {
      * events only if the metadata of its application {@code spirula} has the key {@code events}. The page is empty if
      * there are no new events.
      *
+     * @param after the position after the last event that has been read
      * @param max the maximum number of events per PG
+     * @return a future of the events and the next position
      */
     public CompletableFuture<EventPage> events(EventPosition after, int max) {
         if (max <= 0) {
@@ -537,22 +823,59 @@ public final class AsyncIoCtx {
     /**
      * Acknowledges the pool's {@linkplain #events change events} (records of client writes) up to a position, so that
      * their space is freed. If a pool has several readers, pass the position of the slowest one.
+     *
+     * @param upTo the position after the last event that is no longer needed
+     * @return a future that completes when that is done
      */
     public CompletableFuture<Void> acknowledgeEvents(EventPosition upTo) {
         PoolEventReader reads = new PoolEventReader(this, 1);
         return call(() -> CompletableFuture.completedFuture(upTo).thenCompose(reads::acknowledge));
     }
 
-    /** One page of a listing, and the position of the next one. */
+    /**
+     * One page of a listing, and the position of the next one.
+     *
+     * @param objects the objects; a page before the end may be empty
+     * @param next the position of the next page
+     */
     public record Listing(List<ListedObject> objects, ObjectCursor next) {}
 
     /**
      * Lists up to {@code max} objects of this namespace from the cursor on. Objects that are created or removed
      * meanwhile may be missing or included. OSDs cannot list a snapshot. The listing always contains the current
-     * objects, and the deleted objects that still exist in a snapshot.
+     * objects, and the deleted objects that still exist in a snapshot. Ceph: rados_object_list.
+     *
+     * @param from the position at which the page begins
+     * @param max the most entries in the page
+     * @return a future of the page
      */
     public CompletableFuture<Listing> list(ObjectCursor from, int max) {
         return list(OsdOpCode.PGNLS, Bytes.EMPTY, from, max);
+    }
+
+    /**
+     * Lists one page of a slice of this namespace. Ceph: rados_object_list.
+     *
+     * @param from the position at which the page begins, from {@link ObjectCursor#slice} or from the previous page
+     * @param end the position before which the slice ends
+     * @param max the most objects in the page
+     * @return a future of the page. Its next position {@linkplain ObjectCursor#isEnd is the end} after the last page.
+     */
+    public CompletableFuture<Listing> list(ObjectCursor from, ObjectCursor end, int max) {
+        if (from.rank() >= end.rank() && !end.isEnd() || from.isEnd()) {
+            return CompletableFuture.completedFuture(new Listing(List.of(), ObjectCursor.END));
+        }
+        return list(from, max).thenApply(page -> {
+            PgPool hashes = client.osdMap().pool(pool.id);
+            if (page.next.rank() < end.rank() || hashes == null) {
+                return page;
+            }
+            List<ListedObject> inside = new ArrayList<>(page.objects);
+            inside.removeIf(o -> ObjectCursor.rank(
+                            hashes.hashKey(o.locatorKey().isEmpty() ? o.name() : o.locatorKey(), o.namespace()))
+                    >= end.rank());
+            return new Listing(inside, ObjectCursor.END);
+        });
     }
 
     /**
@@ -566,7 +889,7 @@ public final class AsyncIoCtx {
     }
 
     private CompletableFuture<Listing> list(OsdOpCode code, Bytes filter, ObjectCursor from, int max) {
-        Bytes cookie = Bytes.concat(List.of(filter, ObjectId.CODEC.toBytes(from.position)));
+        Bytes cookie = Bytes.concat(List.of(filter, ObjectId.CODEC.toBytes(from.positionIn(pool.id))));
         ObjectOp op =
                 new ObjectOp(code, new ObjectOpArgs.PgList(max, client.osdMap().epoch()), cookie);
         var pg = new OperationTarget.OfPg(pool.id, settings.namespace(), from.position.hash());

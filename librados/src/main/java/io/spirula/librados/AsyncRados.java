@@ -51,23 +51,40 @@ public final class AsyncRados {
         return call(client::newestMap);
     }
 
-    /** Completes when this client knows all pools and snapshots that the cluster has now. */
+    /**
+     * Completes when this client knows all pools and snapshots that the cluster has now. Ceph:
+     * rados_wait_for_latest_osdmap.
+     *
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> waitForLatestOsdMap() {
         return latestOsdMap().thenAccept(map -> {});
     }
 
     // Pools.
 
-    /** Returns the I/O context for a pool. Fails with ENOENT if the pool does not exist. */
+    /**
+     * Returns the I/O context for a pool. Fails with ENOENT if the pool does not exist. Ceph: rados_ioctx_create.
+     *
+     * @param pool the pool's name
+     * @return a future of the I/O context
+     */
     public CompletableFuture<IoCtx> ioCtx(String pool) {
         return call(() -> idOf(pool).thenApply(id -> ioCtx(id, pool)));
     }
 
+    /**
+     * Returns the I/O context for the pool with an id. Fails with ENOENT if the pool does not exist. Ceph:
+     * rados_ioctx_create.
+     *
+     * @param poolId the pool's id
+     * @return a future of the I/O context
+     */
     public CompletableFuture<IoCtx> ioCtx(long poolId) {
         return call(() -> client.mapWith(map -> map.pool(poolId) != null).thenApply(map -> {
             String name = map.poolName(poolId);
             if (name == null) {
-                throw new RadosException(Errno.ENOENT, "pool " + poolId);
+                throw RadosException.of(Errno.ENOENT, "pool " + poolId);
             }
             return ioCtx(poolId, name);
         }));
@@ -78,7 +95,12 @@ public final class AsyncRados {
                 client, new AsyncIoCtx.PoolRef(id, name), IoCtxSettings.of(client.settings.operationTimeout), null));
     }
 
-    /** Returns a pool's id. Fails with ENOENT if the pool does not exist. */
+    /**
+     * Returns a pool's id. Fails with ENOENT if the pool does not exist. Ceph: rados_pool_lookup.
+     *
+     * @param name the pool's name
+     * @return a future of the pool's id
+     */
     public CompletableFuture<Long> poolId(String name) {
         return call(() -> idOf(name));
     }
@@ -86,21 +108,31 @@ public final class AsyncRados {
     private CompletableFuture<Long> idOf(String pool) {
         return client.mapWith(map -> map.poolId(pool) >= 0).thenApply(map -> {
             if (map.poolId(pool) < 0) {
-                throw new RadosException(Errno.ENOENT, "pool '" + pool + "'");
+                throw RadosException.of(Errno.ENOENT, "pool '" + pool + "'");
             }
             return map.poolId(pool);
         });
     }
 
-    /** Creates a replicated pool with the cluster's default settings. Fails with EEXIST if it exists. */
+    /**
+     * Creates a replicated pool with the cluster's default settings. Fails with EEXIST if it exists. Ceph:
+     * rados_pool_create.
+     *
+     * @param name the pool's name
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> createPool(String name) {
         return call(() -> client.osdMap().poolId(name) >= 0
-                ? CompletableFuture.failedFuture(new RadosException(Errno.EEXIST, "pool '" + name + "'"))
+                ? CompletableFuture.failedFuture(RadosException.of(Errno.EEXIST, "pool '" + name + "'"))
                 : change(PoolOp.CREATE, 0, name));
     }
 
     /**
      * Deletes a pool with all its objects. Fails with EPERM if the cluster does not allow it (mon_allow_pool_delete).
+     * Ceph: rados_pool_delete.
+     *
+     * @param name the pool's name
+     * @return a future that completes when that is done
      */
     public CompletableFuture<Void> deletePool(String name) {
         return call(() -> idOf(name).thenCompose(id -> change(PoolOp.DELETE, id, name)));
@@ -113,6 +145,11 @@ public final class AsyncRados {
 
     // The cluster.
 
+    /**
+     * Returns the space and the objects of the whole cluster. Ceph: rados_cluster_stat.
+     *
+     * @return a future of the usage
+     */
     public CompletableFuture<ClusterStat> clusterStat() {
         Uuid fsid = client.osdMap().fsid();
         return call(() -> ask(
@@ -121,7 +158,12 @@ public final class AsyncRados {
                         new ClusterStat(reply.totalKib(), reply.usedKib(), reply.availableKib(), reply.objects())));
     }
 
-    /** Returns pools' statistics by name, as the OSDs last reported them. */
+    /**
+     * Returns pools' statistics by name, as the OSDs last reported them. Ceph: rados_ioctx_pool_stat.
+     *
+     * @param pools the pools' names
+     * @return a future of the statistics
+     */
     public CompletableFuture<PoolUsage> poolUsage(Collection<String> pools) {
         List<String> names = List.copyOf(pools);
         Uuid fsid = client.osdMap().fsid();
@@ -137,32 +179,70 @@ public final class AsyncRados {
 
     /**
      * Runs a command on the monitors: a JSON object such as {@code {"prefix": "osd stat"}}. The result may be an error:
-     * see {@link CommandResult#orThrow}.
+     * see {@link CommandResult#orThrow}. Ceph: rados_mon_command.
+     *
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return a future of the command's result
      */
     public CompletableFuture<CommandResult> monCommand(String json, Bytes input) {
         return command(() -> client.monClient.command(List.of(json), input, client.settings.monitorTimeout));
     }
 
+    /**
+     * Runs a command without input on the monitors. Ceph: rados_mon_command.
+     *
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @return a future of the command's result
+     */
     public CompletableFuture<CommandResult> monCommand(String json) {
         return monCommand(json, Bytes.EMPTY);
     }
 
+    /**
+     * Runs a command on one OSD, like {@code ceph tell osd.0}. Ceph: rados_osd_command.
+     *
+     * @param osd the OSD's id
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return a future of the command's result
+     */
     public CompletableFuture<CommandResult> osdCommand(int osd, String json, Bytes input) {
         return command(() -> client.daemonCommands.osd(osd, json, input, client.settings.operationTimeout));
     }
 
-    /** Runs a command on the primary OSD of a placement group. */
+    /**
+     * Runs a command on the primary OSD of a placement group. Ceph: rados_pg_command.
+     *
+     * @param pg the placement group
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return a future of the command's result
+     */
     public CompletableFuture<CommandResult> pgCommand(PgId pg, String json, Bytes input) {
         return command(() -> client.mapWith(map -> map.pool(pg.pool()) != null)
                 .thenCompose(map -> client.daemonCommands.pg(pg, json, input, client.settings.operationTimeout)));
     }
 
-    /** Runs a command of the active manager's modules. */
+    /**
+     * Runs a command of the active manager's modules. Ceph: rados_mgr_command.
+     *
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return a future of the command's result
+     */
     public CompletableFuture<CommandResult> mgrCommand(String json, Bytes input) {
         return managerCommand(json, input, false);
     }
 
-    /** Runs a command of the active manager's process itself, like {@code ceph tell mgr}. */
+    /**
+     * Runs a command of the active manager's process itself, like {@code ceph tell mgr}. Ceph:
+     * rados_mgr_command_target.
+     *
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return a future of the command's result
+     */
     public CompletableFuture<CommandResult> tellManager(String json, Bytes input) {
         return managerCommand(json, input, true);
     }
@@ -174,7 +254,15 @@ public final class AsyncRados {
         });
     }
 
-    /** Sends a command directly to one monitor, given by its name or rank, like {@code ceph tell mon.a}. */
+    /**
+     * Sends a command directly to one monitor, given by its name or rank, like {@code ceph tell mon.a}. Ceph:
+     * rados_mon_command_target.
+     *
+     * @param monitor the monitor's name or rank
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return a future of the command's result
+     */
     public CompletableFuture<CommandResult> tellMonitor(String monitor, String json, Bytes input) {
         return command(() -> {
             var map = Objects.requireNonNull(client.monClient.monMap(), "connected");

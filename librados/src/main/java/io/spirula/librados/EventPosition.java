@@ -42,6 +42,8 @@ public final class EventPosition {
     /**
      * Parses a position from the text that {@link #toString} returned.
      *
+     * @param text the position's text form
+     * @return the position
      * @throws IllegalArgumentException if the text is malformed
      */
     public static EventPosition parse(String text) {

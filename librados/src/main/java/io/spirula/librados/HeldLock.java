@@ -108,11 +108,12 @@ public final class HeldLock implements AutoCloseable {
     }
 
     private RadosException expired() {
-        return new RadosException(Errno.ETIMEDOUT, this + " expired before it was renewed");
+        return RadosException.of(Errno.ETIMEDOUT, this + " expired before it was renewed");
     }
 
     /**
-     * Returns the cookie that identifies this locker among those of this client, in {@link IoCtx#lockInfo} for example.
+     * {@return the cookie that identifies this locker among those of this client, in {@link IoCtx#lockInfo} for
+     * example}
      */
     public String cookie() {
         return request.cookie();
@@ -122,20 +123,22 @@ public final class HeldLock implements AutoCloseable {
      * Returns a future that completes with the reason when the lock has been lost: ENOENT if another client broke the
      * lock or removed the object, ETIMEDOUT if the lock expired before it could be renewed. The future does not
      * complete if the lock is closed before.
+     *
+     * @return a future of the reason
      */
     public CompletableFuture<RadosException> lost() {
         return lost.copy();
     }
 
     /**
-     * Returns the time for which the lock remains valid without another renewal, unless another client breaks it.
+     * {@return the time for which the lock remains valid without another renewal, unless another client breaks it}
      *
      * @throws RadosException if the lock has been lost or closed
      */
     public Duration check() {
         RadosException why = ended;
         if (why != null) {
-            throw new RadosException(why);
+            throw why.copy();
         }
         Duration left = Duration.ofNanos(expiresNanos - reactor.clock().nanoTime());
         if (left.isNegative()) {
@@ -144,13 +147,35 @@ public final class HeldLock implements AutoCloseable {
         return left;
     }
 
-    /** Releases the lock. Fails with ENOENT if the lock was lost and the client did not know it yet. */
+    /**
+     * Returns a write for the lock's object that the OSD executes only while this client holds the lock. Otherwise the
+     * write fails with EBUSY. Ceph: rados::cls::lock::assert_locked.
+     *
+     * @return an operation with this condition, to which the caller adds its steps
+     */
+    public WriteOperation guardedWrite() {
+        WriteOperation operation = new WriteOperation();
+        operation.exec(
+                "lock",
+                "assert_locked",
+                AsyncIoCtx.lockInput(out -> out.string(request.name())
+                        .u8(type.code())
+                        .string(request.cookie())
+                        .string(request.tag())));
+        return operation;
+    }
+
+    /**
+     * Releases the lock. Fails with ENOENT if the lock was lost and the client did not know it yet.
+     *
+     * @return a future that completes when that is done
+     */
     public CompletableFuture<Void> closeAsync() {
         return io.client.call(() -> {
             if (ended != null) {
                 return CompletableFuture.completedFuture(null);
             }
-            end(new RadosException(Errno.ENOENT, this + " is closed"));
+            end(RadosException.of(Errno.ENOENT, this + " is closed"));
             return io.unlock(object, request.name(), request.cookie());
         });
     }

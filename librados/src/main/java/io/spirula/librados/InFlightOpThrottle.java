@@ -94,14 +94,14 @@ final class InFlightOpThrottle {
         if (waiters.size() == MAX_WAITING) {
             refuse(
                     admission,
-                    new RadosException(
+                    RadosException.of(
                             Errno.EAGAIN, MAX_WAITING + " operations already wait for the throttle: " + what));
             return;
         }
         Reactor.Timer deadline = reactor.schedule(timeout, () -> {
             waiters.removeIf(w -> w.admission == admission);
             String waited = "waited " + timeout.toMillis() / 1000.0 + " s for the throttle of in-flight operations: ";
-            refuse(admission, new RadosException(Errno.ETIMEDOUT, waited + what));
+            refuse(admission, RadosException.of(Errno.ETIMEDOUT, waited + what));
             admit();
         });
         waiters.add(new Waiter(cost, admission, deadline));

@@ -40,6 +40,18 @@ public record LockRequest(
         }
     }
 
+    /**
+     * Creates a request.
+     *
+     * @param name the lock's name; an object can have several locks
+     * @param cookie distinguishes the lockers of one client; it is needed to release the lock
+     * @param tag a text that all lockers of a shared lock must give
+     * @param description a text for people who list the lockers
+     * @param duration the time after which the cluster releases the lock; zero if it does not expire
+     * @param renewal what happens if this client already holds the lock with this cookie
+     * @param existing whether to fail with ENOENT if the object does not exist, instead of creating it
+     * @throws IllegalArgumentException if the name is empty or the duration is negative
+     */
     public LockRequest {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a lock needs a name");
@@ -49,31 +61,61 @@ public record LockRequest(
         }
     }
 
+    /**
+     * {@return a request for a lock that lasts until it is released}
+     *
+     * @param name the lock's name
+     */
     public static LockRequest of(String name) {
         return new LockRequest(name, "", "", "", Duration.ZERO, Renewal.FORBIDDEN, false);
     }
 
+    /**
+     * {@return this request with another cookie}
+     *
+     * @param newCookie distinguishes the lockers of one client
+     */
     public LockRequest withCookie(String newCookie) {
         return new LockRequest(name, newCookie, tag, description, duration, renewal, existing);
     }
 
+    /**
+     * {@return this request with another tag}
+     *
+     * @param newTag a text that all lockers of a shared lock must give
+     */
     public LockRequest withTag(String newTag) {
         return new LockRequest(name, cookie, newTag, description, duration, renewal, existing);
     }
 
+    /**
+     * {@return this request with another description}
+     *
+     * @param newDescription a text for people who list the lockers
+     */
     public LockRequest withDescription(String newDescription) {
         return new LockRequest(name, cookie, tag, newDescription, duration, renewal, existing);
     }
 
+    /**
+     * {@return this request with another duration}
+     *
+     * @param newDuration the time after which the cluster releases the lock; zero if it does not expire
+     */
     public LockRequest withDuration(Duration newDuration) {
         return new LockRequest(name, cookie, tag, description, newDuration, renewal, existing);
     }
 
+    /**
+     * {@return this request with another rule for renewals}
+     *
+     * @param newRenewal what happens if this client holds the lock already
+     */
     public LockRequest withRenewal(Renewal newRenewal) {
         return new LockRequest(name, cookie, tag, description, duration, newRenewal, existing);
     }
 
-    /** Returns a request that fails with ENOENT if the object does not exist. */
+    /** {@return a request that fails with ENOENT if the object does not exist} */
     public LockRequest onExistingObject() {
         return new LockRequest(name, cookie, tag, description, duration, renewal, true);
     }

@@ -17,27 +17,31 @@ public final class Notification {
         this.answer = answer;
     }
 
-    /** Returns the notifier's data. */
+    /** {@return the notifier's data} */
     public Bytes payload() {
         return message.payload();
     }
 
-    /** Returns the notify id, which the OSD assigns. */
+    /** {@return the notify id, which the OSD assigns} */
     public long id() {
         return message.notifyId();
     }
 
-    /** Returns the cookie of the watch that receives the notification. */
+    /** {@return the cookie of the watch that receives the notification} */
     public long cookie() {
         return message.cookie();
     }
 
-    /** Returns the global id of the client that sent the notification. */
+    /** {@return the global id of the client that sent the notification} */
     public long notifier() {
         return message.notifierId();
     }
 
-    /** Replies to the notification, once. The notifier gets the reply. Does not block. */
+    /**
+     * Replies to the notification, once. The notifier gets the reply. Does not block. Ceph: rados_notify_ack.
+     *
+     * @param reply the data for the notifier
+     */
     public void acknowledge(Bytes reply) {
         if (answered.compareAndSet(false, true)) {
             answer.accept(message.notifyId(), reply);

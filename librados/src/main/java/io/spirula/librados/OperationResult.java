@@ -14,31 +14,37 @@ public final class OperationResult {
     }
 
     /**
-     * Returns a step's result.
+     * {@return a step's result}
      *
+     * @param <T> the type of the step's result
+     * @param step the handle that the operation returned for the step
      * @throws RadosException if the step failed; some steps can fail although the operation as a whole succeeds
      */
     public <T> T get(Step<T> step) {
         if (step.index >= reply.ops().size()) {
-            throw new RadosException(Errno.EIO, "the OSD's reply has fewer results than the operation has steps");
+            throw RadosException.of(Errno.EIO, "the OSD's reply has fewer results than the operation has steps");
         }
         ObjectOpResult result = reply.ops().get(step.index);
         if (result.result() < 0) {
-            throw new RadosException(-result.result(), "step " + step.index);
+            throw RadosException.of(-result.result(), "step " + step.index);
         }
         try {
             return step.decode.apply(result.output());
         } catch (MalformedInput e) {
-            throw new RadosException(Errno.EIO, "cannot decode the OSD's reply: " + e.getMessage(), e);
+            throw RadosException.of(Errno.EIO, "cannot decode the OSD's reply: " + e.getMessage(), e);
         }
     }
 
-    /** Returns a step's return code: 0, a count, or a negative errno. */
+    /**
+     * {@return a step's return code: 0, a count, or a negative errno}
+     *
+     * @param step the handle that the operation returned for the step
+     */
     public int code(Step<?> step) {
         return reply.ops().get(step.index).result();
     }
 
-    /** Returns the object's version after the operation, as clients see it. */
+    /** {@return the object's version after the operation, as clients see it} Ceph: rados_get_last_version. */
     public long version() {
         return reply.userVersion();
     }

@@ -47,7 +47,7 @@ final class PoolEventReader {
     private PgPool pool() {
         PgPool pool = io.client.osdMap().pool(io.pool.id());
         if (pool == null) {
-            throw new RadosException(Errno.ENOENT, "pool '" + io.pool.name() + "' does not exist");
+            throw RadosException.of(Errno.ENOENT, "pool '" + io.pool.name() + "' does not exist");
         }
         return pool;
     }

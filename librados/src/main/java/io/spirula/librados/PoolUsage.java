@@ -18,8 +18,10 @@ public final class PoolUsage {
     }
 
     /**
-     * Returns the bytes that a pool uses on all OSDs together. Ceph: get_allocated_data_bytes and
+     * {@return the bytes that a pool uses on all OSDs together} Ceph: get_allocated_data_bytes and
      * get_allocated_omap_bytes.
+     *
+     * @param pool the pool's name
      */
     public long usedBytes(String pool) {
         PoolStats stats = pools.getOrDefault(pool, PoolStats.ZERO);

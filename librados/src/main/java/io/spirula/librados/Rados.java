@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A client of one cluster, connected. Safe to share among threads; one for a process is enough.
  *
  * <pre>{@code
- * try (Rados rados = Rados.builder().conf(Path.of("/etc/ceph/ceph.conf")).connect()) {
+ * try (Rados rados = Rados.builder().connect()) {
  *     IoCtx io = rados.ioCtx("data");
  *     io.writeFull("greeting", "hello".getBytes(UTF_8));
  * }
@@ -35,13 +35,18 @@ public final class Rados implements AutoCloseable {
         async = new AsyncRados(client, null);
     }
 
+    /** {@return a builder for a client, which reads the environment as Ceph's tools do} */
     public static RadosBuilder builder() {
-        return new RadosBuilder();
+        return new RadosBuilder(System.getenv());
     }
 
-    static Rados connect(Config config, @Nullable RadosEnvironment environment, @Nullable Executor callbacks) {
+    static Rados connect(
+            Config config,
+            @Nullable RadosEnvironment environment,
+            @Nullable Executor callbacks,
+            List<OperationListener> listeners) {
         SilentSlf4j.start();
-        RadosClient client = new RadosClient(config, environment, callbacks);
+        RadosClient client = new RadosClient(config, environment, callbacks, listeners);
         try {
             return client.await(() -> connect(client, null), client.settings.connectTimeout);
         } catch (RuntimeException e) {
@@ -51,16 +56,19 @@ public final class Rados implements AutoCloseable {
     }
 
     static CompletableFuture<Rados> connectAsync(
-            Config config, @Nullable RadosEnvironment environment, @Nullable Executor callbacks) {
+            Config config,
+            @Nullable RadosEnvironment environment,
+            @Nullable Executor callbacks,
+            List<OperationListener> listeners) {
         SilentSlf4j.start();
-        return connect(new RadosClient(config, environment, callbacks), callbacks);
+        return connect(new RadosClient(config, environment, callbacks, listeners), callbacks);
     }
 
     private static CompletableFuture<Rados> connect(RadosClient client, @Nullable Executor callbacks) {
         return client.call(() -> client.connect().thenApply(map -> new Rados(client)), callbacks);
     }
 
-    /** Returns the same client with asynchronous calls. */
+    /** {@return the same client with asynchronous calls} */
     public AsyncRados async() {
         return new AsyncRados(client, client.callbacks);
     }
@@ -69,12 +77,12 @@ public final class Rados implements AutoCloseable {
         return client.awaitMonitors(start);
     }
 
-    /** Returns the cluster's id. */
+    /** {@return the cluster's id} Ceph: rados_cluster_fsid. */
     public Uuid fsid() {
         return client.osdMap().fsid();
     }
 
-    /** Returns this client's global id, which the monitors assign. Ceph: rados_get_instance_id. */
+    /** {@return this client's global id, which the monitors assign} Ceph: rados_get_instance_id. */
     public long instanceId() {
         return client.globalId();
     }
@@ -86,6 +94,8 @@ public final class Rados implements AutoCloseable {
     /**
      * Waits until this client knows all pools and snapshots that the cluster has now. Ceph:
      * rados_wait_for_latest_osdmap.
+     *
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
      */
     public void waitForLatestOsdMap() {
         latestOsdMap();
@@ -94,26 +104,34 @@ public final class Rados implements AutoCloseable {
     // Pools.
 
     /**
-     * Returns the I/O context for a pool.
+     * {@return the I/O context for a pool} Ceph: rados_ioctx_create.
      *
+     * @param pool the pool's name
      * @throws RadosException with ENOENT if the pool does not exist
      */
     public IoCtx ioCtx(String pool) {
         return await(() -> async.ioCtx(pool));
     }
 
+    /**
+     * {@return the I/O context for the pool with an id} Ceph: rados_ioctx_create.
+     *
+     * @param poolId the pool's id
+     * @throws RadosException with ENOENT if the pool does not exist
+     */
     public IoCtx ioCtx(long poolId) {
         return await(() -> async.ioCtx(poolId));
     }
 
-    /** Returns the names of all pools, in the order of their ids. */
+    /** {@return the names of all pools, in the order of their ids} Ceph: rados_pool_list. */
     public List<String> pools() {
         return List.copyOf(client.osdMap().poolNames().values());
     }
 
     /**
-     * Returns a pool's id.
+     * {@return a pool's id} Ceph: rados_pool_lookup.
      *
+     * @param name the pool's name
      * @throws RadosException with ENOENT if the pool does not exist
      */
     public long poolId(String name) {
@@ -121,8 +139,9 @@ public final class Rados implements AutoCloseable {
     }
 
     /**
-     * Creates a replicated pool with the cluster's default settings.
+     * Creates a replicated pool with the cluster's default settings. Ceph: rados_pool_create.
      *
+     * @param name the pool's name
      * @throws RadosException with EEXIST if it exists
      */
     public void createPool(String name) {
@@ -130,8 +149,9 @@ public final class Rados implements AutoCloseable {
     }
 
     /**
-     * Deletes a pool with all its objects.
+     * Deletes a pool with all its objects. Ceph: rados_pool_delete.
      *
+     * @param name the pool's name
      * @throws RadosException with EPERM if the cluster does not allow it (mon_allow_pool_delete)
      */
     public void deletePool(String name) {
@@ -140,52 +160,115 @@ public final class Rados implements AutoCloseable {
 
     // The cluster.
 
+    /**
+     * {@return the space and the objects of the whole cluster} Ceph: rados_cluster_stat.
+     *
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
+     */
     public ClusterStat clusterStat() {
         return await(async::clusterStat);
     }
 
-    /** Returns pools' statistics by name, as the OSDs last reported them. */
+    /**
+     * {@return pools' statistics by name, as the OSDs last reported them} Ceph: rados_ioctx_pool_stat.
+     *
+     * @param pools the pools' names
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
+     */
     public PoolUsage poolUsage(Collection<String> pools) {
         return await(() -> async.poolUsage(pools));
     }
 
     /**
      * Runs a command on the monitors: a JSON object such as {@code {"prefix": "osd stat"}}. The result may be an error:
-     * see {@link CommandResult#orThrow}.
+     * see {@link CommandResult#orThrow}. Ceph: rados_mon_command.
+     *
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return the command's result
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
      */
     public CommandResult monCommand(String json, Bytes input) {
         return await(() -> async.monCommand(json, input));
     }
 
+    /**
+     * Runs a command without input on the monitors. Ceph: rados_mon_command.
+     *
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @return the command's result
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
+     */
     public CommandResult monCommand(String json) {
         return monCommand(json, Bytes.EMPTY);
     }
 
+    /**
+     * Runs a command on one OSD, like {@code ceph tell osd.0}. Ceph: rados_osd_command.
+     *
+     * @param osd the OSD's id
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return the command's result
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
+     */
     public CommandResult osdCommand(int osd, String json, Bytes input) {
         return await(() -> async.osdCommand(osd, json, input));
     }
 
-    /** Runs a command on the primary OSD of a placement group. */
+    /**
+     * Runs a command on the primary OSD of a placement group. Ceph: rados_pg_command.
+     *
+     * @param pg the placement group
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return the command's result
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
+     */
     public CommandResult pgCommand(PgId pg, String json, Bytes input) {
         return await(() -> async.pgCommand(pg, json, input));
     }
 
-    /** Runs a command of the active manager's modules. */
+    /**
+     * Runs a command of the active manager's modules. Ceph: rados_mgr_command.
+     *
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return the command's result
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
+     */
     public CommandResult mgrCommand(String json, Bytes input) {
         return await(() -> async.mgrCommand(json, input));
     }
 
-    /** Runs a command of the active manager's process itself, like {@code ceph tell mgr}. */
+    /**
+     * Runs a command of the active manager's process itself, like {@code ceph tell mgr}. Ceph:
+     * rados_mgr_command_target.
+     *
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return the command's result
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
+     */
     public CommandResult tellManager(String json, Bytes input) {
         return await(() -> async.tellManager(json, input));
     }
 
-    /** Sends a command directly to one monitor, given by its name or rank, like {@code ceph tell mon.a}. */
+    /**
+     * Sends a command directly to one monitor, given by its name or rank, like {@code ceph tell mon.a}. Ceph:
+     * rados_mon_command_target.
+     *
+     * @param monitor the monitor's name or rank
+     * @param json the command as a JSON object with the key {@code prefix}
+     * @param input the command's input, which is often empty
+     * @return the command's result
+     * @throws RadosException with ETIMEDOUT if the daemon does not answer
+     */
     public CommandResult tellMonitor(String monitor, String json, Bytes input) {
         return await(() -> async.tellMonitor(monitor, json, input));
     }
 
-    /** Closes the client. In-flight operations fail with ESHUTDOWN. */
+    /** Closes the client. In-flight operations fail with ESHUTDOWN. Ceph: rados_shutdown. */
     @Override
     public void close() {
         client.close();

@@ -1,5 +1,7 @@
 package io.spirula.librados;
 
+import static io.spirula.common.config.OsdConf.CRUSH_LOCATION;
+
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.auth.Keyring;
@@ -40,6 +42,7 @@ import io.spirula.librados.objecter.OsdMapSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -69,6 +72,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     /** Runs the handlers of watches. */
     final Executor handlers;
 
+    final List<OperationListener> listeners;
     final Reactor reactor;
     final InFlightOpThrottle throttle;
 
@@ -96,8 +100,13 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
      *
      * @param given the application's reactor and network; null to start a reactor for this client alone
      */
-    RadosClient(Config config, @Nullable RadosEnvironment given, @Nullable Executor callbacks) {
+    RadosClient(
+            Config config,
+            @Nullable RadosEnvironment given,
+            @Nullable Executor callbacks,
+            List<OperationListener> listeners) {
         this.config = config;
+        this.listeners = List.copyOf(listeners);
         this.callbacks = callbacks;
         settings = new RadosSettings(config);
         List<MonInfo> monitors = InitialMonitors.find(config, names(given));
@@ -129,6 +138,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
                 environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
         monClient = new MonClient(MonClientSettings.of(config), monitors, reactor, random, messenger, auth, this);
         objecter = new Objecter(reactor, messenger, this, Features.PACIFIC);
+        objecter.locate(this::location);
         daemonCommands = new DaemonCommandClient(reactor, messenger, objecter, monClient::fsid);
     }
 
@@ -140,6 +150,24 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         return given != null && given.reactor().isCurrent()
                 ? new IpLiteralOnlyNameService()
                 : new SystemNameService(settings.connectTimeout);
+    }
+
+    /** Returns the CRUSH buckets that contain this client, each as {@code type=name}. */
+    private Set<String> location() {
+        String text = config.get(CRUSH_LOCATION);
+        return text.isEmpty() ? Set.of("host=" + config.host()) : Set.copyOf(List.of(text.split("[;, \t]+")));
+    }
+
+    /** Runs a blocking call although the thread may have been interrupted, and keeps its interrupt status. */
+    static <T> T despiteInterrupt(Supplier<T> call) {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            return call.get();
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     private static void runOnThreadOfItsOwn(Runnable task) {
@@ -215,7 +243,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     }
 
     static RadosException closedException() {
-        return new RadosException(Errno.ESHUTDOWN, "this client is closed");
+        return RadosException.of(Errno.ESHUTDOWN, "this client is closed");
     }
 
     /**
@@ -273,15 +301,20 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         try {
             return waiter.get(result, ownTimeout.plus(GRACE));
         } catch (ExecutionException e) {
-            throw new RadosException(RadosException.of(e)); // whose trace shows the caller
+            throw RadosException.of(e).copy(); // whose trace shows the caller
         } catch (TimeoutException e) {
             result.cancel(false);
-            throw new RadosException(Errno.ETIMEDOUT, "the client's reactor did not complete the call in time", e);
+            throw RadosException.of(Errno.ETIMEDOUT, "the client's reactor did not complete the call in time", e)
+                    .written(mayWrite(result));
         } catch (InterruptedException e) {
             result.cancel(false);
             Thread.currentThread().interrupt();
-            throw new RadosException(Errno.EINTR, "interrupted", e);
+            throw RadosException.of(Errno.EINTR, "interrupted", e).written(mayWrite(result));
         }
+    }
+
+    private static boolean mayWrite(CompletableFuture<?> call) {
+        return !(call instanceof OperationFuture<?> operation) || operation.mayWrite;
     }
 
     /** Starts a call that sends one or more requests to the monitors, and waits for its end. */
@@ -308,7 +341,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
                 .thenCompose(answer -> {
                     PoolOpReply reply = (PoolOpReply) answer;
                     if (reply.result() < 0) {
-                        throw new RadosException(-reply.result(), what);
+                        throw RadosException.of(-reply.result(), what);
                     }
                     return mapOf(reply.epoch()).thenApply(map -> reply);
                 });

@@ -34,7 +34,11 @@ public final class RadosEnvironment {
         this.messengers = messengers;
     }
 
-    /** Returns the environment of a client on an event loop of Netty and a real network. */
+    /**
+     * {@return the environment of a client on an event loop of Netty and a real network}
+     *
+     * @param reactor the application's event loop
+     */
     public static RadosEnvironment on(NettyReactor reactor) {
         return on(reactor, DataBufferPool.NONE);
     }
@@ -48,10 +52,12 @@ public final class RadosEnvironment {
                         .adjusted(o -> o.withLentData(buffers)));
     }
 
+    /** {@return the reactor on which the client runs} */
     public Reactor reactor() {
         return reactor;
     }
 
+    /** {@return the client's source of random numbers} */
     public RandomGenerator random() {
         return random;
     }

@@ -6,32 +6,105 @@ import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
-/** An operation that the cluster refused or that did not end in time, with the error number that Ceph gives it. */
-public final class RadosException extends RuntimeException {
+/**
+ * The failure of a call that the cluster refused or that did not end in time, with the error number that librados
+ * returns for it. The common error numbers have subclasses, and every exception with such a number is of that subclass.
+ *
+ * <pre>{@code
+ * try {
+ *     io.create(name, true);
+ * } catch (RadosException.AlreadyExists e) {
+ *     // Another client was faster.
+ * }
+ * }</pre>
+ */
+public sealed class RadosException extends RuntimeException {
+    /** The positive error number. */
     private final int errno;
+    /** The part of the message that names the call. */
     private final String detail;
+    /** Whether the call may have changed something. */
+    private boolean mayHaveWritten;
 
-    public RadosException(int errno, String what) {
-        this(errno, what, null);
+    /** An object, a pool, a snapshot or a user does not exist (ENOENT). */
+    public static final class NotFound extends RadosException {
+        private NotFound(int errno, String what, @Nullable Throwable cause) {
+            super(errno, what, cause);
+        }
     }
 
-    public RadosException(int errno, String what, @org.jspecify.annotations.Nullable Throwable cause) {
+    /** Something that the call was to create exists already (EEXIST). */
+    public static final class AlreadyExists extends RadosException {
+        private AlreadyExists(int errno, String what, @Nullable Throwable cause) {
+            super(errno, what, cause);
+        }
+    }
+
+    /** The client's key is wrong, or its capabilities or the cluster's settings forbid the call (EACCES, EPERM). */
+    public static final class PermissionDenied extends RadosException {
+        private PermissionDenied(int errno, String what, @Nullable Throwable cause) {
+            super(errno, what, cause);
+        }
+    }
+
+    /**
+     * The pool has reached its quota (EDQUOT), or its OSDs are full (ENOSPC). Writes wait for space instead, unless
+     * they come from {@link IoCtx#withFullTry}.
+     */
+    public static final class QuotaExceeded extends RadosException {
+        private QuotaExceeded(int errno, String what, @Nullable Throwable cause) {
+            super(errno, what, cause);
+        }
+    }
+
+    /** The call did not end within its timeout (ETIMEDOUT). The message says what it waited for. */
+    public static final class TimedOut extends RadosException {
+        private TimedOut(int errno, String what, @Nullable Throwable cause) {
+            super(errno, what, cause);
+        }
+    }
+
+    private RadosException(int errno, String what, @Nullable Throwable cause) {
         super(Errno.nameOf(errno) + ": " + Errno.textOf(errno) + (what.isEmpty() ? "" : ": " + what), cause);
         this.errno = errno;
         detail = what;
     }
 
-    /** Copies an exception, so that another thread can throw it with its own stack trace. */
-    RadosException(RadosException original) {
-        super(original.getMessage(), original);
-        errno = original.errno;
-        detail = original.detail;
+    /**
+     * {@return an exception of the class that belongs to an error number}
+     *
+     * @param errno a positive error number, as in {@link Errno}
+     * @param what the end of the message, which says what has failed
+     */
+    public static RadosException of(int errno, String what) {
+        return of(errno, what, null);
     }
 
     /**
-     * Returns the error of a failed future. Futures that depend on a call's future wrap its RadosException. Any other
-     * exception becomes an EIO.
+     * {@return an exception with a cause, of the class that belongs to an error number}
+     *
+     * @param errno a positive error number, as in {@link Errno}
+     * @param what the end of the message, which says what has failed
+     * @param cause the cause, or null
+     */
+    public static RadosException of(int errno, String what, @Nullable Throwable cause) {
+        return switch (errno) {
+            case Errno.ENOENT -> new NotFound(errno, what, cause);
+            case Errno.EEXIST -> new AlreadyExists(errno, what, cause);
+            case Errno.EPERM, Errno.EACCES -> new PermissionDenied(errno, what, cause);
+            case Errno.EDQUOT, Errno.ENOSPC -> new QuotaExceeded(errno, what, cause);
+            case Errno.ETIMEDOUT -> new TimedOut(errno, what, cause);
+            default -> new RadosException(errno, what, cause);
+        };
+    }
+
+    /**
+     * Returns the error of a failed future. Futures that depend on a call's future wrap its RadosException.
+     *
+     * @param failure what a future has thrown or passed to a callback
+     * @return the RadosException in it; any other exception becomes an EIO
      */
     public static RadosException of(Throwable failure) {
         Throwable cause = failure;
@@ -41,9 +114,10 @@ public final class RadosException extends RuntimeException {
         }
         return switch (cause) {
             case RadosException e -> e;
-            case MonClientException e -> new RadosException(e.errno(), message(e), e);
-            case TimeoutException e -> new RadosException(Errno.ETIMEDOUT, message(e), e);
-            default -> new RadosException(Errno.EIO, cause.toString(), cause);
+            case MonClientException e ->
+                of(e.errno(), message(e), e).written(e.errno() == Errno.ETIMEDOUT || e.errno() == Errno.ESHUTDOWN);
+            case TimeoutException e -> of(Errno.ETIMEDOUT, message(e), e).written(true);
+            default -> of(Errno.EIO, cause.toString(), cause).written(true);
         };
     }
 
@@ -51,17 +125,43 @@ public final class RadosException extends RuntimeException {
         return Objects.requireNonNullElse(e.getMessage(), "");
     }
 
-    /** Returns the error number, which is positive as in errno.h: 2 for ENOENT. */
+    /** Copies this exception, so that another thread can throw it with its own stack trace. */
+    RadosException copy() {
+        return of(errno, detail, this).written(mayHaveWritten);
+    }
+
+    /** Sets {@link #mayHaveWritten} of an exception that no other thread has seen yet. */
+    RadosException written(boolean isPossible) {
+        mayHaveWritten = isPossible;
+        return this;
+    }
+
+    /**
+     * Returns whether the failed call may have changed something, or still may. That is so if a write was sent and got
+     * no reply, if it was sent twice and only the second attempt was refused, if a request to the monitors got no
+     * reply, and if a call with several steps failed after its first change.
+     *
+     * @return false if the call has certainly changed nothing, so that even an append can be repeated
+     */
+    public boolean mayHaveWritten() {
+        return mayHaveWritten;
+    }
+
+    /** {@return the error number, which is positive as in errno.h: 2 for ENOENT} */
     public int errno() {
         return errno;
     }
 
-    /** Returns the part of the message after the error's name and text. */
+    /** {@return the part of the message after the error's name and text} */
     public String detail() {
         return detail;
     }
 
-    /** Returns whether the error number equals the given {@link Errno} constant. */
+    /**
+     * {@return whether this exception has an error number}
+     *
+     * @param expected a constant of {@link Errno}
+     */
     public boolean is(int expected) {
         return errno == expected;
     }

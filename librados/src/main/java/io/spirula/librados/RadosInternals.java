@@ -22,19 +22,23 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * Gives Spirula's own programs and tests access to cluster maps, the cluster log and other internals of a client. This
  * class is not part of the public API and may change in any release.
  */
+@SuppressWarnings("doclint:missing")
 public final class RadosInternals {
+    private static final Duration SERIES_TIMEOUT = Duration.ofDays(1);
 
     private RadosInternals() {}
 
@@ -45,7 +49,7 @@ public final class RadosInternals {
      * @throws io.spirula.common.config.ConfigException if the configuration is invalid
      */
     public static Rados connect(Config config) {
-        return Rados.connect(config, null, null);
+        return Rados.connect(config, null, null, List.of());
     }
 
     /**
@@ -53,7 +57,7 @@ public final class RadosInternals {
      * not be called on that reactor.
      */
     public static Rados connect(Config config, RadosEnvironment environment) {
-        return Rados.connect(config, environment, null);
+        return Rados.connect(config, environment, null, List.of());
     }
 
     public static RadosEnvironment environment(Reactor reactor, RandomGenerator random, MessengerFactory messengers) {
@@ -84,13 +88,13 @@ public final class RadosInternals {
         try {
             return Keyring.configured(config);
         } catch (NoSuchFileException e) {
-            throw new RadosException(Errno.ENOENT, "no key file " + e.getFile());
+            throw RadosException.of(Errno.ENOENT, "no key file " + e.getFile());
         } catch (IOException e) {
-            throw new RadosException(Errno.EACCES, "can't read the key: " + e.getMessage(), e);
+            throw RadosException.of(Errno.EACCES, "can't read the key: " + e.getMessage(), e);
         } catch (UnknownKeyType e) {
-            throw new RadosException(Errno.EINVAL, String.valueOf(e.getMessage()), e);
+            throw RadosException.of(Errno.EINVAL, String.valueOf(e.getMessage()), e);
         } catch (MalformedInput | IllegalArgumentException e) {
-            throw new RadosException(Errno.EINVAL, "not a key: " + e.getMessage(), e);
+            throw RadosException.of(Errno.EINVAL, "not a key: " + e.getMessage(), e);
         }
     }
 
@@ -147,9 +151,45 @@ public final class RadosInternals {
         operation.add(ObjectOperation.xattr(OsdOpCode.SETXATTR, name, value, 0, 0));
     }
 
-    /** Lists striped objects like {@link Striper#objects}, with their namespaces and locator keys. */
-    public static Stream<ListedObject> stripedObjects(IoCtx io) {
-        return io.striper().listing();
+    /**
+     * Returns the asynchronous calls of a pool, with futures that complete on the reactor. Libraries that block for
+     * these futures need that, because all threads of the application's executor may be blocked in them.
+     */
+    public static AsyncIoCtx onReactor(IoCtx io) {
+        return io.async;
+    }
+
+    /** Returns whether an I/O context reads from a snapshot. */
+    public static boolean isAtSnapshot(IoCtx io) {
+        return io.async.settings.snapshot() != ObjectId.HEAD;
+    }
+
+    /**
+     * Returns an executor for the application's callbacks, which is that of the handlers of watches. It rejects no
+     * task.
+     */
+    public static Executor handlers(IoCtx io) {
+        return task -> RadosClient.on(io.async.client.handlers, task);
+    }
+
+    /**
+     * Starts a series of operations, each of which has its own timeout, and waits for its end. If the thread is
+     * interrupted, the series continues.
+     *
+     * @throws RadosException if the series fails, or with EINTR
+     */
+    public static <T> T await(IoCtx io, Supplier<CompletableFuture<T>> series) {
+        return io.async.client.await(() -> series.get().copy(), SERIES_TIMEOUT);
+    }
+
+    /** Works like {@link #await}, also on a thread that was interrupted before. The thread stays interrupted. */
+    public static <T> T awaitCleanup(IoCtx io, Supplier<CompletableFuture<T>> series) {
+        return RadosClient.despiteInterrupt(() -> await(io, series));
+    }
+
+    /** Returns the error of a call with several steps, whose earlier steps may have changed something. */
+    public static RadosException afterWrites(Throwable failure) {
+        return RadosException.of(failure).copy().written(true);
     }
 
     /** A page of an omap. Its keys and values share the memory of the whole reply. */

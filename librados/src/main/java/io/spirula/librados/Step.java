@@ -6,6 +6,8 @@ import java.util.function.Function;
 /**
  * The handle of one step of a {@link ReadOperation} or a {@link WriteOperation}. Pass it to {@link OperationResult#get}
  * to obtain the step's result.
+ *
+ * @param <T> the type of the result
  */
 public final class Step<T> {
     final int index;

@@ -39,7 +39,7 @@ public final class Watch implements AutoCloseable {
 
         @Override
         public void failed(int errno, String reason) {
-            registered.completeExceptionally(new RadosException(errno, reason));
+            registered.completeExceptionally(RadosException.of(errno, reason));
         }
 
         @Override
@@ -49,7 +49,7 @@ public final class Watch implements AutoCloseable {
 
         @Override
         public void lost(int errno, String reason) {
-            deliveries.end(cookie(), new RadosException(errno, what + ": the watch was lost"));
+            deliveries.end(cookie(), RadosException.of(errno, what + ": the watch was lost"));
         }
     }
 
@@ -58,7 +58,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Returns the watch's cookie. Together with {@link Rados#instanceId} it identifies the watch in
+     * {@return the watch's cookie} Together with {@link Rados#instanceId} it identifies the watch in
      * {@link IoCtx#listWatchers}.
      */
     public long cookie() {
@@ -66,7 +66,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Returns the time since the OSD last confirmed the watch, like {@code rados_watch_check}. May be called on the
+     * {@return the time since the OSD last confirmed the watch, like {@code rados_watch_check}} May be called on the
      * client's reactor, too.
      *
      * @throws RadosException if the watch has ended
@@ -76,13 +76,16 @@ public final class Watch implements AutoCloseable {
                 ? core.ageMillis()
                 : client.await(() -> client.call(() -> CompletableFuture.completedFuture(core.ageMillis())), timeout);
         if (age < 0) {
-            throw new RadosException((int) -age, "watch " + cookie());
+            throw RadosException.of((int) -age, "watch " + cookie());
         }
         return Duration.ofMillis(age);
     }
 
     /**
      * Ends the watch. A notification that is being delivered may still reach the handler; afterwards it gets no other.
+     * Ceph: rados_aio_unwatch.
+     *
+     * @return a future that completes when that is done
      */
     public CompletableFuture<Void> closeAsync() {
         deliveries.close();
@@ -91,12 +94,12 @@ public final class Watch implements AutoCloseable {
             core.end(Operation.Listener.of(
                     reply -> {
                         if (reply.result() < 0 && reply.result() != -Errno.ENOENT) {
-                            done.completeExceptionally(new RadosException(-reply.result(), "ending a watch"));
+                            done.completeExceptionally(RadosException.of(-reply.result(), "ending a watch"));
                         } else {
                             done.complete(null); // an object's watches end with the object
                         }
                     },
-                    (errno, reason) -> done.completeExceptionally(new RadosException(errno, reason))));
+                    (errno, reason) -> done.completeExceptionally(RadosException.of(errno, reason))));
             return done;
         });
     }

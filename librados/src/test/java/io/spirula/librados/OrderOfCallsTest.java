@@ -75,7 +75,8 @@ class OrderOfCallsTest {
                     reactor,
                     new SplittableRandom(1),
                     (self, options, auth, server) -> new FakeMessenger(new FakeReactor())),
-            null);
+            null,
+            List.of());
     private final List<Integer> started = new ArrayList<>();
     private int calls;
 

@@ -41,11 +41,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the public API with {@code api.txt}: the public types of this package, and the types of common that
- * applications need with them.
+ * Compares the public API with {@code api.txt}: the public types of this package and of the striper, and the types of
+ * common that applications need with them.
  */
 class PublicApiTest {
     private static final Path EXPECTED = Path.of("src/test/resources/api.txt");
+    private static final Path SOURCES = Path.of("src/main/java/io/spirula/librados");
     private static final Path ACTUAL = Path.of("target/api.txt");
 
     /** The types of common that applications may use. Their members that need other types of common do not count. */
@@ -74,7 +75,7 @@ class PublicApiTest {
             Uuid.class);
 
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
-    private static final Pattern COMMON = Pattern.compile("io\\.spirula\\.(?!librados\\.[A-Z])[\\w.]+");
+    private static final Pattern COMMON = Pattern.compile("io\\.spirula\\.(?!librados\\.(striper\\.)?[A-Z])[\\w.]+");
     private static final Pattern PACKAGES = Pattern.compile("\\b(?:[a-z]\\w*\\.)+(?=[A-Z])");
 
     @Test
@@ -122,10 +123,13 @@ class PublicApiTest {
 
     private static List<Class<?>> ownTypes() throws IOException, ClassNotFoundException {
         List<Class<?>> types = new ArrayList<>();
-        try (Stream<Path> sources = Files.list(Path.of("src/main/java/io/spirula/librados"))) {
+        try (Stream<Path> sources = Files.walk(SOURCES)) {
             for (Path source : sources.filter(Files::isRegularFile).toList()) {
-                String name = source.getFileName().toString().replace(".java", "");
-                if (!name.equals("RadosInternals") && !name.equals("package-info")) {
+                String name = SOURCES.relativize(source)
+                        .toString()
+                        .replace(".java", "")
+                        .replace('/', '.');
+                if (!name.matches("RadosInternals|objecter\\..*|.*package-info")) {
                     nested(Class.forName("io.spirula.librados." + name)).forEach(types::add);
                 }
             }

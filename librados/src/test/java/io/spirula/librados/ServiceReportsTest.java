@@ -26,7 +26,8 @@ class ServiceReportsTest {
             Config.of(EntityName.client("admin"), CephConf.EMPTY)
                     .with(Map.of("mon_host", "v2:10.0.0.1:3300", "auth_client_required", "none")),
             new RadosEnvironment(reactor, new SplittableRandom(1), (self, options, auth, server) -> messenger),
-            null);
+            null,
+            List.of());
 
     @Test
     void aDaemonRegistersOnceAndReportsAStructureOfCounters() {

@@ -128,7 +128,8 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
     /** Returns a builder for a client with the name {@code client.admin}. */
     public RadosBuilder client() {
         Config config = config(ADMIN);
-        RadosBuilder client = Rados.builder().monHost(monHost(monitorAddrs)).key(adminKey());
+        RadosBuilder client =
+                Rados.builder().isolated().monHost(monHost(monitorAddrs)).key(adminKey());
         for (Setting<String> option : List.of(AUTH_CLIENT_REQUIRED, AUTH_CLUSTER_REQUIRED, AUTH_SERVICE_REQUIRED)) {
             client.option(option.name(), config.get(option));
         }

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,8 @@ public final class Objecter {
      */
     private static final Duration LAGGY = Duration.ofSeconds(10);
 
+    private static final int FROM_REPLICAS = OsdOp.FLAG_BALANCE_READS | OsdOp.FLAG_LOCALIZE_READS;
+
     final Reactor reactor;
     private final OsdMapSource maps;
     private final long features;
@@ -52,6 +56,7 @@ public final class Objecter {
 
     private final LingerOpRegistry lingers;
     private final OsdSessions sessions;
+    private final ReplicaChoice replicas = new ReplicaChoice();
     private final OsdMapWaiters mapWaiters;
     private @Nullable PgMappingCache placement;
     private long lastTid;
@@ -80,6 +85,13 @@ public final class Objecter {
      */
     public void setIncarnation(int number) {
         incarnation = number;
+    }
+
+    /**
+     * Sets the source of the CRUSH buckets that contain this client, each as {@code type=name}, for localized reads.
+     */
+    public void locate(Supplier<Set<String>> buckets) {
+        replicas.locate(buckets);
     }
 
     /** Requests the first OSD map. */
@@ -157,12 +169,28 @@ public final class Objecter {
             requestNewerMap();
             return;
         }
-        op.session = session(target.primary());
+        op.session = session(osdFor(op, target));
         if (op.paused || op.session == null) {
             requestNewerMap();
         } else {
             send(op, op.session);
         }
+    }
+
+    /** Returns the PG's primary, or the OSD that a balanced or localized read of a replicated pool goes to. */
+    private int osdFor(Operation op, PgMappingAtEpoch target) {
+        if ((op.flags & FROM_REPLICAS) == 0) {
+            return target.primary();
+        }
+        OsdMap map = Objects.requireNonNull(placement).map;
+        PgPool pool = map.pool(target.shard().pg().pool());
+        if (pool == null || !pool.isReplicated() || target.osds().acting().isEmpty()) {
+            op.flags &= ~FROM_REPLICAS;
+            return target.primary();
+        }
+        return (op.flags & OsdOp.FLAG_BALANCE_READS) != 0
+                ? replicas.balanced(target.osds())
+                : replicas.nearest(target.osds(), map.crushMap());
     }
 
     private @Nullable OsdSession session(int osd) {
@@ -177,6 +205,7 @@ public final class Objecter {
             return;
         }
         op.sentNanos = reactor.clock().nanoTime();
+        op.listener.sent(session.osd);
         connection.send(new OsdOp(
                 op.tid,
                 target.shard(),
@@ -217,7 +246,7 @@ public final class Objecter {
         if (redirect != null) {
             resubmitAt(op, redirect);
         } else if (reply.result() == -Errno.EAGAIN) {
-            op.flags &= ~(OsdOp.FLAG_BALANCE_READS | OsdOp.FLAG_LOCALIZE_READS);
+            op.flags &= ~FROM_REPLICAS;
             resubmit(op);
         } else {
             inFlight.remove(op);

@@ -22,8 +22,11 @@ import org.jspecify.annotations.Nullable;
  * {@link Objecter} changes its progress on its reactor.
  */
 public final class Operation {
-    /** Gets the result of an operation. Exactly one method is called, on the reactor. */
+    /** Gets the result of an operation. It ends with exactly one call, on the reactor. */
     public interface Listener {
+        /** Called before the end, each time that the operation is sent to an OSD. */
+        default void sent(int osd) {}
+
         /** Called with an OSD's reply. Its result may be an error. */
         void answered(OsdOpReply reply);
 
@@ -188,10 +191,11 @@ public final class Operation {
         if (target.primary() == PgMappingAtEpoch.NO_PRIMARY) {
             return what + "placement group " + pg + " has no primary OSD";
         }
+        int osd = session == null ? target.primary() : session.osd;
         if (blocked) {
-            return what + "osd." + target.primary() + " sent a backoff for placement group " + pg;
+            return what + "osd." + osd + " sent a backoff for placement group " + pg;
         }
-        return what + "no answer from osd." + target.primary() + " (placement group " + pg + ", sent " + attempts
+        return what + "no answer from osd." + osd + " (placement group " + pg + ", sent " + attempts
                 + (attempts == 1 ? " time)" : " times)");
     }
 }

@@ -66,7 +66,7 @@ public interface ClientRuntime extends Executor, FutureWaiter {
             throw RadosException.of(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RadosException(Errno.EINTR, "interrupted", e);
+            throw RadosException.of(Errno.EINTR, "interrupted", e);
         }
     }
 

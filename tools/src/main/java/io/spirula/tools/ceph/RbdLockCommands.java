@@ -73,7 +73,7 @@ final class RbdLockCommands {
         try {
             return new Decoder(Bytes.wrap(io.read("rbd_id." + name))).string();
         } catch (RadosException e) {
-            throw e.is(Errno.ENOENT) ? new RadosException(Errno.ENOENT, "no image " + image) : e;
+            throw e.is(Errno.ENOENT) ? RadosException.of(Errno.ENOENT, "no image " + image) : e;
         }
     }
 
@@ -193,7 +193,7 @@ final class RbdLockCommands {
             return;
         }
         if (!isSure && clients().stream().anyMatch(client -> client.holdsLock && client.answers)) {
-            throw new RadosException(
+            throw RadosException.of(
                     Errno.EBUSY,
                     "the client that holds " + image + " is alive; " + SURE
                             + " blocks it, and all images that it uses");

@@ -105,7 +105,7 @@ final class BenchCommand {
 
     private static void check(BenchObjects objects, int op, Bytes data) {
         if (!objects.matches(op, data)) {
-            throw new RadosException(Errno.EIO, objects.objectOf(op) + " is not correct!");
+            throw RadosException.of(Errno.EIO, objects.objectOf(op) + " is not correct!");
         }
     }
 

@@ -49,7 +49,7 @@ final class ObjectUpload {
             String hint = e.is(Errno.EOPNOTSUPP) && alignment != 0
                     ? ": without allow_ec_overwrites, the pool only appends to whole stripes of " + alignment + " bytes"
                     : "";
-            if (object instanceof StripedObject && !e.is(Errno.EOPNOTSUPP) && !e.is(Errno.EPERM)) {
+            if (object instanceof ObjectOfStriper && !e.is(Errno.EOPNOTSUPP) && !e.is(Errno.EPERM)) {
                 // The striper records the new size before it writes the data.
                 hint = ": the object is incomplete and may end with zeros; put it again or truncate it";
             }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * The object that a {@code rados} command works on: one RADOS object, or with {@code --striper} an object that is
  * striped over many. The methods throw RadosException if they fail.
  */
-sealed interface PlainOrStripedObject permits PlainObject, StripedObject {
+sealed interface PlainOrStripedObject permits PlainObject, ObjectOfStriper {
     /**
      * Returns the length in bytes of the block to write at an offset: {@code wantedBytes}, rounded up so that the next
      * write is aligned as the pool requires.

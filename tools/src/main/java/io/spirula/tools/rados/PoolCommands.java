@@ -9,6 +9,7 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.RadosInternals;
+import io.spirula.librados.striper.Striper;
 import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.io.PrintStream;
@@ -60,7 +61,7 @@ final class PoolCommands {
         io = all ? io.withAllNamespaces() : namespace != null ? io.withNamespace(namespace) : io;
         String format = s.arguments().get("format", "plain");
         Iterator<ListedObject> objects =
-                (s.arguments().has("--striper") ? RadosInternals.stripedObjects(io) : io.objects()).iterator();
+                (s.arguments().has("--striper") ? Striper.of(io).objects() : io.objects()).iterator();
         if (format.equals("plain")) {
             lsPlain(objects, all, s.out());
         } else {

@@ -73,7 +73,7 @@ public final class RadosCommand {
                 throw new CommandFailed("pool name was not specified");
             }
             arguments.refuseIgnoredOptions(List.of(args));
-            StripedObject.checkSupported(arguments);
+            ObjectOfStriper.checkSupported(arguments);
             try (Rados rados = connect(common)) {
                 IoCtx pool = needsPool ? openPool(rados, arguments, err) : null;
                 command.accept(new RadosInvocation(rados, pool, arguments, in, out, err));

@@ -6,6 +6,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WriteOperation;
+import io.spirula.librados.striper.Striper;
 import io.spirula.tools.CommandFailed;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -83,7 +84,7 @@ record RadosInvocation(
     /** Returns the object with a name: a striped one with {@code --striper}, and otherwise a plain one. */
     PlainOrStripedObject stored(Bytes name) {
         return arguments.has("--striper")
-                ? new StripedObject(io().striper(), name)
+                ? new ObjectOfStriper(Striper.of(io()).object(name))
                 : new PlainObject(io(), name, arguments.has("--force-full") ? OsdOp.FLAG_FULL_FORCE : 0);
     }
 

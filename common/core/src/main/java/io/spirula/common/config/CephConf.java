@@ -58,7 +58,7 @@ public final class CephConf {
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (NoSuchFileException e) {
-            throw new ConfigException("no configuration file " + file + ": name one with -c or CEPH_CONF", e);
+            throw new ConfigException("no configuration file " + file, e);
         } catch (AccessDeniedException e) {
             throw new ConfigException("can't read the configuration file " + file + ": permission denied", e);
         } catch (IOException e) {

@@ -5,6 +5,7 @@ import io.spirula.common.types.EntityType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options that every Ceph program accepts, separated from the program's own arguments: {@code -c/--conf},
@@ -35,6 +36,32 @@ public record CommonOptions(Config config, List<String> rest) {
      */
     public static CommonOptions parse(
             List<String> arguments, EntityType defaultType, ProgramKind kind, Map<String, String> environment) {
+        return new Parser(words(arguments, environment), defaultType, kind).parse(environment, null);
+    }
+
+    /**
+     * Returns the configuration that the environment gives to a client in a library, which has no command line.
+     *
+     * @param file the file that the application has loaded, or null to look for one
+     * @param cluster the name of that file's cluster
+     * @throws ConfigException if {@code CEPH_ARGS} has a word that is no option, or {@code CEPH_CONF} names no file
+     */
+    public static Config ofLibrary(@Nullable CephConf file, String cluster, Map<String, String> environment) {
+        CommonOptions parsed = new Parser(words(List.of(), environment), EntityType.CLIENT, ProgramKind.CLIENT)
+                .parse(environment, file == null ? null : new ConfFileLocator.LocatedFile(file, cluster));
+        if (!parsed.rest.isEmpty()) {
+            String word = parsed.rest.getFirst();
+            throw new ConfigException(
+                    word.startsWith("--")
+                            ? "CEPH_ARGS: "
+                                    + ConfLinter.unknownOption(
+                                            word.substring(2).split("=", 2)[0].replace('-', '_'))
+                            : "CEPH_ARGS has a word that is neither an option nor its value");
+        }
+        return parsed.config;
+    }
+
+    private static ArgumentReader words(List<String> arguments, Map<String, String> environment) {
         List<String> all = new ArrayList<>();
         for (String word : environment.getOrDefault("CEPH_ARGS", "").strip().split("\\s+")) {
             if (word.equals(END_OF_OPTIONS)) {
@@ -45,7 +72,7 @@ public record CommonOptions(Config config, List<String> rest) {
             }
         }
         all.addAll(arguments);
-        return new Parser(new ArgumentReader(all), defaultType, kind).parse(environment);
+        return new ArgumentReader(all);
     }
 
     private static final class Parser {
@@ -66,7 +93,7 @@ public record CommonOptions(Config config, List<String> rest) {
             options = new ConfigArgumentParser(words);
         }
 
-        CommonOptions parse(Map<String, String> environment) {
+        CommonOptions parse(Map<String, String> environment, ConfFileLocator.@Nullable LocatedFile given) {
             while (!words.atEnd()) {
                 String word = words.next();
                 if (word.equals(END_OF_OPTIONS)) {
@@ -80,7 +107,8 @@ public record CommonOptions(Config config, List<String> rest) {
             }
             String keyring = environment.get("CEPH_KEYRING");
             Map<String, String> variables = keyring == null ? Map.of() : Map.of("keyring", keyring);
-            ConfFileLocator.LocatedFile found = ConfFileLocator.find(conf, cluster, environment);
+            ConfFileLocator.LocatedFile found =
+                    given != null ? given : ConfFileLocator.find(conf, cluster, environment);
             Config config = new Config(
                     new EntityName(type, id),
                     found.cluster(),

@@ -30,6 +30,7 @@ record ConfLinter(String source, boolean isStrict) {
     static final Set<String> UNLISTED = Set.of("vstart_daemons");
 
     private static final int TYPOS_MAX = 2;
+    private static final int NAME_LENGTH_MAX = 100;
     private static final int MESSAGES_MAX = 100;
 
     /**
@@ -107,7 +108,18 @@ record ConfLinter(String source, boolean isStrict) {
         return isStrict ? "ignoring the unknown option " + key + "; remove the line" : null;
     }
 
-    private static String expected(Option option) {
+    /** Returns the error message for an unknown option, with the name that resembles it most. */
+    static String unknownOption(String key) {
+        String start = key.substring(0, Math.min(key.length(), NAME_LENGTH_MAX));
+        String meant = OptionTable.all().stream()
+                .map(option -> Map.entry(option.name(), typos(start, option.name())))
+                .min(Map.Entry.comparingByValue())
+                .orElseThrow()
+                .getKey();
+        return "unknown option " + start + "; did you mean " + meant + "?";
+    }
+
+    static String expected(Option option) {
         String kind = switch (option.type()) {
             case BOOL -> "true or false";
             case INT, UINT, MILLISECS -> "a whole number";

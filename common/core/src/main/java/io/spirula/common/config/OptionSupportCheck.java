@@ -103,6 +103,32 @@ public final class OptionSupportCheck {
         logIneffective(values);
     }
 
+    /**
+     * Checks an option that an application gives to the client library, and logs it if the library does not read it.
+     *
+     * @throws ConfigException if the option is unknown or its value is invalid
+     */
+    public static void ofLibrary(String key, String value) {
+        String name = CephConf.normalize(key);
+        if (name.equals("mon_host") || name.equals("key") || name.equals("keyring")) {
+            return; // These are checked when they are used. Most clients need no other, nor the table of all options.
+        }
+        Option option = OptionTable.find(name);
+        if (option == null) {
+            throw new ConfigException(ConfLinter.unknownOption(name));
+        }
+        try {
+            option.unambiguous(value);
+        } catch (InvalidOptionValue e) {
+            throw new ConfigException("invalid value of " + name + ": write " + ConfLinter.expected(option), e);
+        }
+        if (!ClientConf.ALL.options.contains(option)
+                && !GlobalConf.ALL.options.contains(option)
+                && option != OsdConf.CRUSH_LOCATION.option()) {
+            LOG.warn("the option {} has no effect on this client", name);
+        }
+    }
+
     /** Logs the names of the options that have no effect. */
     public static void logIneffective(Map<String, String> values) {
         Set<String> idle = new TreeSet<>();

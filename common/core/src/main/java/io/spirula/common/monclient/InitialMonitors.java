@@ -74,7 +74,7 @@ public final class InitialMonitors {
         if (found.isEmpty()) {
             throw new ConfigException("no monitor is known: there is no mon_host in "
                     + config.file().source() + ", and the DNS has no SRV record " + query
-                    + ": set mon_host, or give -m"
+                    + ": set mon_host, or name a configuration file in CEPH_CONF"
                     + config.warnings().stream()
                             .limit(1)
                             .map(line -> " (" + line + ")")

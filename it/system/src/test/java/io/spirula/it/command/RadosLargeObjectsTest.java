@@ -11,6 +11,7 @@ import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ObjectStat;
 import io.spirula.librados.Rados;
+import io.spirula.librados.striper.Striper;
 import io.spirula.testing.InProcessCluster;
 import io.spirula.tools.rados.RadosCommand;
 import java.io.ByteArrayInputStream;
@@ -243,7 +244,7 @@ class RadosLargeObjectsTest {
             striped.assertHolds("o", data(size));
             assertThat(io.objects()).hasSize(1);
         }
-        assertThat(io.striper().xattr(Bytes.of("o"), "owner")).isEqualTo(Bytes.of("me"));
+        assertThat(Striper.of(io).object("o").xattr("owner")).isEqualTo(Bytes.of("me"));
         striped.ours("put", "o", file(0, LIMIT)).ok();
         striped.ours("rm", "o").ok();
         assertThat(striped.ours("rm", "o").err()).contains("No such file");

@@ -43,11 +43,16 @@ class GuidesTest {
         import io.spirula.common.pg.NotifyReplies;
         import io.spirula.simulator.*;
         import io.spirula.librados.*;
+        import io.spirula.librados.striper.*;
+        import java.io.InputStream;
+        import java.nio.ByteBuffer;
         import java.nio.channels.Channels;
         import java.nio.file.*;
         import java.time.Duration;
         import java.util.*;
         import java.util.concurrent.*;
+        import java.util.stream.IntStream;
+        import java.util.zip.GZIPOutputStream;
         """;
 
     @TempDir

@@ -9,8 +9,9 @@ import io.spirula.librados.HeldLock;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;
-import io.spirula.librados.StripeLayout;
-import io.spirula.librados.Striper;
+import io.spirula.librados.striper.StripeLayout;
+import io.spirula.librados.striper.StripedObject;
+import io.spirula.librados.striper.Striper;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,55 +85,55 @@ class StriperTest {
         return data;
     }
 
-    private static byte[] readAll(Striper striper, Bytes object) {
-        return striper.read(object, 0, Integer.MAX_VALUE).toArray();
+    private static byte[] readAll(StripedObject object) {
+        return object.read(0, Integer.MAX_VALUE).toArray();
     }
 
     @Test
     void ourClientReadsTruncatesAndRemovesWhatUpstreamWrote() throws IOException {
         IoCtx io = newPool("theirs");
-        Striper striper = io.striper();
-        Bytes object = Bytes.of("film");
+        Striper striper = Striper.of(io);
+        StripedObject object = striper.object("film");
         byte[] data = random(9_000 * KIB + 1);
         upstreamWrites("theirs", "film", data);
-        assertThat(striper.size(object)).isEqualTo(data.length);
-        assertThat(readAll(striper, object)).isEqualTo(data);
-        assertThat(striper.read(object, 4_000 * KIB, 200 * KIB).toArray())
+        assertThat(object.size()).isEqualTo(data.length);
+        assertThat(readAll(object)).isEqualTo(data);
+        assertThat(object.read(4_000 * KIB, 200 * KIB).toArray())
                 .isEqualTo(Arrays.copyOfRange(data, 4_000 * KIB, 4_200 * KIB));
-        assertThat(striper.objects()).containsExactly(object);
+        assertThat(striper.objects().map(listed -> listed.name())).containsExactly(object.name());
 
-        striper.truncate(object, 5_000 * KIB);
-        striper.truncate(object, 6_000 * KIB);
+        object.truncate(5_000 * KIB);
+        object.truncate(6_000 * KIB);
         assertThat(upstreamReads("theirs", "film"))
                 .isEqualTo(Arrays.copyOf(Arrays.copyOf(data, 5_000 * KIB), 6_000 * KIB));
-        striper.remove(object);
+        object.remove();
         assertThat(io.objects()).isEmpty();
-        assertThatThrownBy(() -> readAll(striper, object)).hasMessageStartingWith("ENOENT");
+        assertThatThrownBy(() -> readAll(object)).hasMessageStartingWith("ENOENT");
         assertThat(io.objects()).isEmpty();
     }
 
     @Test
     void upstreamReadsTruncatesAndRemovesWhatOurClientWrote() throws IOException {
         IoCtx io = newPool("ours");
-        Striper striper = io.striper(new StripeLayout(64 * KIB, 3, 128 * KIB));
-        Bytes object = Bytes.of("film");
+        Striper striper = Striper.of(io).withLayout(new StripeLayout(64 * KIB, 3, 128 * KIB));
+        StripedObject object = striper.object("film");
         byte[] data = random(1_000 * KIB + 1);
-        striper.write(object, 500 * KIB, Bytes.of("hole before this"));
-        striper.write(object, 0, Bytes.wrap(Arrays.copyOf(data, 100 * KIB)));
+        object.write(500 * KIB, Bytes.of("hole before this"));
+        object.write(0, Bytes.wrap(Arrays.copyOf(data, 100 * KIB)));
         byte[] expected = Arrays.copyOf(Arrays.copyOf(data, 100 * KIB), 500 * KIB + 16);
         System.arraycopy(Bytes.of("hole before this").toArray(), 0, expected, 500 * KIB, 16);
-        assertThat(readAll(striper, object)).isEqualTo(expected);
+        assertThat(readAll(object)).isEqualTo(expected);
         assertThat(upstreamReads("ours", "film")).isEqualTo(expected);
 
-        striper.write(object, 0, Bytes.wrap(data));
+        object.write(0, Bytes.wrap(data));
         assertThat(upstreamReads("ours", "film")).isEqualTo(data);
         assertThat(upstream("ours", "ls").ok().out()).isEqualTo("film\n");
         upstream("ours", "truncate", "film", String.valueOf(300 * KIB)).ok();
-        assertThat(readAll(striper, object)).isEqualTo(Arrays.copyOf(data, 300 * KIB));
+        assertThat(readAll(object)).isEqualTo(Arrays.copyOf(data, 300 * KIB));
         byte[] other = random(700 * KIB);
         upstreamWrites("ours", "film", other);
-        assertThat(readAll(striper, object)).isEqualTo(other);
-        striper.truncate(object, 0);
+        assertThat(readAll(object)).isEqualTo(other);
+        object.truncate(0);
         assertThat(io.objects()).hasSize(1);
         upstream("ours", "rm", "film").ok();
         assertThat(io.objects()).isEmpty();
@@ -141,23 +142,23 @@ class StriperTest {
     @Test
     void truncationAndRemovalExcludeReadsAndWrites() {
         IoCtx io = newPool("locked");
-        Striper striper = io.striper();
-        Bytes object = Bytes.of("film");
-        striper.write(object, 0, Bytes.of("data"));
+        Striper striper = Striper.of(io);
+        StripedObject object = striper.object("film");
+        object.write(0, Bytes.of("data"));
         Bytes first = Bytes.of("film.0000000000000000");
         LockRequest lock = LockRequest.of("striper.lock");
         try (HeldLock removal = io.holdExclusive(first, lock)) {
             assertThat(upstream("locked", "get", "film", "-").code()).isNotZero();
-            assertThatThrownBy(() -> striper.read(object, 0, 4)).hasMessageStartingWith("EBUSY");
-            assertThatThrownBy(() -> striper.write(object, 0, Bytes.of("new"))).hasMessageStartingWith("EBUSY");
+            assertThatThrownBy(() -> object.read(0, 4)).hasMessageStartingWith("EBUSY");
+            assertThatThrownBy(() -> object.write(0, Bytes.of("new"))).hasMessageStartingWith("EBUSY");
             removal.check();
         }
         try (HeldLock read = io.holdShared(first, lock.withTag("Tag"))) {
-            assertThat(striper.read(object, 0, 4)).isEqualTo(Bytes.of("data"));
+            assertThat(object.read(0, 4)).isEqualTo(Bytes.of("data"));
             assertThat(upstream("locked", "truncate", "film", "1").code()).isNotZero();
-            assertThatThrownBy(() -> striper.remove(object)).hasMessageStartingWith("EBUSY");
+            assertThatThrownBy(() -> object.remove()).hasMessageStartingWith("EBUSY");
             read.check();
         }
-        striper.remove(object);
+        object.remove();
     }
 }

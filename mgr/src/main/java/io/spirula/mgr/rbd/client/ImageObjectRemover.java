@@ -65,7 +65,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
         String prefix = image.query("get_object_prefix").string() + ".";
         // The prefix itself is checked, because a client could replace the header between two queries.
         if (data.io().poolId() != image.pool().io().poolId() && !prefix.equals(image.dataPoolPrefix())) {
-            throw new RadosException(Errno.EPERM, "the header of " + image.id() + " names the data of another image");
+            throw RadosException.of(Errno.EPERM, "the header of " + image.id() + " names the data of another image");
         }
         Supplier<LongStream> numbers = candidates(image, data, prefix);
         long total = numbers.get().count();
@@ -165,7 +165,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
             // A writer may have begun the set after the active one.
             long end = (get.apply("get_active_set").u64() + 2) * width;
             if (first < end && Long.compareUnsigned(end - first, JOURNAL_OBJECTS_MAX) > 0) {
-                throw new RadosException(Errno.E2BIG, "the journal is too long: use the rbd tool");
+                throw RadosException.of(Errno.E2BIG, "the journal is too long: use the rbd tool");
             }
             String prefix = "journal_data." + pool.io().poolId() + "." + image.id() + ".";
             remove(

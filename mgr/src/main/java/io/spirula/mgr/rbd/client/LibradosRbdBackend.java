@@ -322,7 +322,7 @@ public final class LibradosRbdBackend implements RbdBackend {
                     }
                 }
                 if (ids.size() > most) {
-                    throw new RadosException(Errno.E2BIG, "too many mirrored images");
+                    throw RadosException.of(Errno.E2BIG, "too many mirrored images");
                 }
             });
             return new MirroredImageListing(all, incomplete);
@@ -421,7 +421,7 @@ public final class LibradosRbdBackend implements RbdBackend {
 
     private synchronized CompletableFuture<Rados> connection() {
         if (closed) {
-            return CompletableFuture.failedFuture(new RadosException(Errno.EAGAIN, "this manager is not active"));
+            return CompletableFuture.failedFuture(RadosException.of(Errno.EAGAIN, "this manager is not active"));
         }
         if (connection == null || connection.isCompletedExceptionally()) {
             connection = CompletableFuture.supplyAsync(() -> runtime.connect(config), runtime);

@@ -158,7 +158,7 @@ record RbdImage(RbdPoolNamespace pool, String id) {
                 all.add(snapshot);
             }
             if (bytes > SNAPSHOTS_BYTES_MAX) {
-                throw new RadosException(Errno.E2BIG, "the list of snapshots is too large");
+                throw RadosException.of(Errno.E2BIG, "the list of snapshots is too large");
             }
         }
         return all;

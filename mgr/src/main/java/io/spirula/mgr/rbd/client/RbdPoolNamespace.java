@@ -57,11 +57,11 @@ record RbdPoolNamespace(Rados rados, IoCtx io, QueryLimit queries, ClientRuntime
         CompletableFuture<Boolean> turn = queries.enter();
         try {
             if (RadosCalls.unless(Errno.ETIMEDOUT, () -> runtime.await(turn, TIMEOUT)) == null) {
-                throw new RadosException(Errno.ETIMEDOUT, "the pool has not answered earlier queries");
+                throw RadosException.of(Errno.ETIMEDOUT, "the pool has not answered earlier queries");
             }
             Bytes answer = io.exec(Bytes.of(object), "rbd", method, encode(input));
             if (answer.size() > LARGER_ANSWERS.getOrDefault(method, ANSWER_BYTES_MAX)) {
-                throw new RadosException(Errno.E2BIG, "the answer to " + method + " is too large");
+                throw RadosException.of(Errno.E2BIG, "the answer to " + method + " is too large");
             }
             return new Decoder(answer);
         } finally {
@@ -88,7 +88,7 @@ record RbdPoolNamespace(Rados rados, IoCtx io, QueryLimit queries, ClientRuntime
             Decoder found = find(object, method, in -> in.string(after).u64(NAMES_A_PAGE));
             bytes += found == null ? 0 : found.remaining();
             if (bytes > LISTING_BYTES_MAX) {
-                throw new RadosException(Errno.E2BIG, "the names in " + object + " are too long");
+                throw RadosException.of(Errno.E2BIG, "the names in " + object + " are too long");
             }
             page = found == null ? List.of() : decoder.apply(found);
             all.addAll(page);

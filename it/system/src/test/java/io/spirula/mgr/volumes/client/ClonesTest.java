@@ -587,7 +587,7 @@ class ClonesTest {
     private CephFsSubvolumeBackend newManager() {
         return new CephFsSubvolumeBackend(config, clock, ClientRuntime.real(), () -> {
             if (!osdsAnswer) {
-                throw new RadosException(Errno.ETIMEDOUT, "no answer");
+                throw RadosException.of(Errno.ETIMEDOUT, "no answer");
             }
             connections.add(cluster.connect());
             return connections.getLast();

@@ -2,8 +2,8 @@ package io.spirula.tools.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.ObjectStat;
-import io.spirula.librados.StripeLayout;
-import io.spirula.librados.Striper;
+import io.spirula.librados.striper.StripeLayout;
+import io.spirula.librados.striper.StripedObject;
 import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** An object in the format of libradosstriper. The striper blocks, so all returned futures are complete. */
-record StripedObject(Striper striper, Bytes object) implements PlainOrStripedObject {
+record ObjectOfStriper(StripedObject object) implements PlainOrStripedObject {
     private static final List<String> COMMANDS =
             List.of("put get append truncate stat stat2 rm ls getxattr setxattr rmxattr listxattr".split(" "));
 
@@ -48,12 +48,12 @@ record StripedObject(Striper striper, Bytes object) implements PlainOrStripedObj
 
     @Override
     public CompletableFuture<Bytes> read(long offset, int lengthBytes) {
-        return CompletableFuture.completedFuture(striper.read(object, offset, lengthBytes));
+        return CompletableFuture.completedFuture(object.read(offset, lengthBytes));
     }
 
     @Override
     public CompletableFuture<Void> write(long offset, Bytes data) {
-        striper.write(object, offset, data);
+        object.write(offset, data);
         return CompletableFuture.completedFuture(null);
     }
 
@@ -65,42 +65,42 @@ record StripedObject(Striper striper, Bytes object) implements PlainOrStripedObj
 
     @Override
     public void append(Bytes data) {
-        Long size = RadosCalls.orNull(() -> striper.size(object));
-        striper.write(object, size == null ? 0 : size, data);
+        Long size = RadosCalls.orNull(() -> object.size());
+        object.write(size == null ? 0 : size, data);
     }
 
     @Override
     public void remove() {
-        striper.remove(object);
+        object.remove();
     }
 
     @Override
     public ObjectStat stat() {
-        return striper.stat(object);
+        return object.stat();
     }
 
     @Override
     public void truncate(long sizeBytes) {
-        striper.truncate(object, sizeBytes);
+        object.truncate(sizeBytes);
     }
 
     @Override
     public Bytes xattr(String name) {
-        return striper.xattr(object, name);
+        return object.xattr(name);
     }
 
     @Override
     public Map<Bytes, Bytes> xattrs() {
-        return striper.xattrs(object);
+        return object.xattrs();
     }
 
     @Override
     public void setXattr(String name, Bytes value) {
-        striper.setXattr(object, name, value);
+        object.setXattr(name, value);
     }
 
     @Override
     public void removeXattr(String name) {
-        striper.removeXattr(object, name);
+        object.removeXattr(name);
     }
 }

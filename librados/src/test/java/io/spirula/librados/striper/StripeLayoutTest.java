@@ -1,4 +1,4 @@
-package io.spirula.librados;
+package io.spirula.librados.striper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.spirula.librados;
+package io.spirula.librados.striper;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FileLayout;
@@ -19,6 +19,14 @@ public record StripeLayout(int stripeUnit, int stripeCount, int objectSize) {
     /** The layout of libradosstriper if the application sets no other: objects of 4 MiB, one after the other. */
     public static final StripeLayout DEFAULT = new StripeLayout(4 << 20, 1, 4 << 20);
 
+    /**
+     * Creates a layout.
+     *
+     * @param stripeUnit the bytes of one unit, a multiple of 64 KiB
+     * @param stripeCount the number of objects in a set
+     * @param objectSize the most bytes of one RADOS object, a multiple of the stripe unit
+     * @throws IllegalArgumentException if the numbers do not fit together
+     */
     public StripeLayout {
         if (!new FileLayout(stripeUnit, stripeCount, objectSize, -1, Bytes.EMPTY).isValid()) {
             throw new IllegalArgumentException(
@@ -34,11 +42,39 @@ public record StripeLayout(int stripeUnit, int stripeCount, int objectSize) {
         int length() {
             return slices.stream().mapToInt(Slice::length).sum();
         }
+
+        /** Returns the bytes of the caller's buffer that belong into this extent. */
+        Bytes gather(Bytes source) {
+            return Bytes.concat(slices.stream()
+                    .map(s -> source.slice(s.start(), s.length()))
+                    .toList());
+        }
+
+        /** Copies the start of this extent, which its RADOS object holds, to the caller's buffer. */
+        void scatter(Bytes stored, byte[] target) {
+            int from = 0;
+            for (Slice slice : slices) {
+                int length = Math.clamp(stored.size() - from, 0, slice.length());
+                stored.slice(from, length).copyTo(target, slice.start());
+                from += length;
+            }
+        }
     }
 
     /** Returns the equivalent CephFS file layout. */
     FileLayout ofFile() {
         return new FileLayout(stripeUnit, stripeCount, objectSize, -1, Bytes.EMPTY);
+    }
+
+    /**
+     * Returns the bytes from an offset to the end of its block. A block has whole object sets if they are small enough,
+     * so that each RADOS object is written at once, which every erasure-coded pool accepts.
+     */
+    int blockBytes(long offset) {
+        long period = (long) objectSize * stripeCount;
+        long most = StripedParts.BLOCK_BYTES;
+        long block = period <= most ? most - most % period : most;
+        return (int) (block - offset % block);
     }
 
     /** Returns where a range of the striped object is stored: one extent for each RADOS object. */

@@ -1,0 +1,77 @@
+package io.spirula.it.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.it.interop.Shell;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
+import io.spirula.it.tier.SystemTier;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosBuilder;
+import io.spirula.librados.ReadPolicy;
+import io.spirula.librados.striper.UploadStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the client's tests on upstream Ceph. */
+@SystemTier
+class ClientOnUpstreamTest extends StriperContract {
+    private @Nullable UpstreamCluster cluster;
+
+    @Override
+    RadosBuilder startCluster() throws IOException {
+        UpstreamCeph.require();
+        cluster = UpstreamCluster.start(3, "paxos propose interval = 0.05");
+        return Rados.builder().isolated().conf(cluster.conf());
+    }
+
+    @Override
+    void stopCluster() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    private Shell.Result striper(String verb, Path file) {
+        return Objects.requireNonNull(cluster)
+                .shell()
+                .run("rados", "-p", POOL, "-N", io.namespace().utf8(), "--striper", verb, "film", file.toString());
+    }
+
+    @Test
+    void libradosstriperExchangesUploadsAndSeesNoUnfinishedOne(@TempDir Path directory) throws IOException {
+        Path file = Files.write(directory.resolve("file"), random(9 * MIB));
+        Path copy = directory.resolve("copy");
+        striper("put", file).ok();
+        assertThat(contents(film())).isEqualTo(Bytes.wrap(random(9 * MIB)));
+
+        UploadStream out = unfinished(film());
+        breakLock();
+        assertThat(striper("get", copy).code()).isNotZero();
+        out.abort();
+
+        film().upload(file);
+        striper("get", copy).ok();
+        assertThat(Files.mismatch(file, copy)).isEqualTo(-1);
+    }
+
+    @Test
+    void balancedReadsAreAnsweredByBothCopies() {
+        Bytes object = Bytes.of("object");
+        io.writeFull(object, Bytes.of("data"));
+        for (int i = 0; i < 100; i++) { // A replica learns from later writes of its PG that all copies have the object.
+            io.writeFull(Bytes.of("later" + i), Bytes.EMPTY);
+        }
+        observed.clear();
+        for (int i = 0; i < 10; i++) {
+            io.withReadPolicy(ReadPolicy.BALANCE).stat(object);
+        }
+        assertThat(observed.stream().map(e -> e.getValue().osd()).distinct()).hasSize(2);
+    }
+}

@@ -1,0 +1,442 @@
+package io.spirula.librados.striper;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.ObjectStat;
+import io.spirula.librados.RadosException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.function.LongConsumer;
+
+/**
+ * The handle of an object of any size, from {@link Striper#object(String)}. Immutable, and safe for use by several
+ * threads. Methods wait for the cluster unless they return a future or a publisher. Each may throw a
+ * {@link RadosException}, for example on a timeout.
+ *
+ * <h2>Uploads</h2>
+ *
+ * An upload replaces the object's data, and keeps its extended attributes. No client can read the object until all data
+ * is durable. <b>If an upload fails or is cancelled, the object does not exist afterwards, also if it existed
+ * before.</b> The exceptions are these:
+ *
+ * <ul>
+ *   <li>The old object stays whole if the upload ends before it has sent its first block of 4 MiB.
+ *   <li>If the old and the new data each fit into one RADOS object, the replacement is atomic.
+ *   <li>If only the reply to the last step is lost, the new object is complete.
+ * </ul>
+ *
+ * <p>If the client dies or loses the cluster, the uploaded parts keep their space until the object is removed or
+ * replaced. To keep an old version until the new one is complete, upload under a new name.
+ *
+ * <p>To cancel a blocking transfer, interrupt its thread, or throw an exception in its {@linkplain #withProgress
+ * progress callback}.
+ *
+ * <h2>Concurrency</h2>
+ *
+ * Uploads, truncation and removal take libradosstriper's advisory lock exclusively. Reads and writes share it, so even
+ * readers need the capability to write, except in a snapshot. A call that cannot get the lock fails with EBUSY at once.
+ * The lock of a client that has died expires after one minute. An upload fails if one of its blocks takes longer than
+ * the rest of that minute, which is at least 40 s.
+ */
+public final class StripedObject {
+    /** The most bytes of one call to a channel, which the JDK copies through a direct buffer of that size. */
+    private static final int COPY_BYTES = 256 << 10;
+
+    /** Writes the data of an upload. */
+    @FunctionalInterface
+    public interface Producer {
+        /**
+         * Writes all data.
+         *
+         * @param out the stream of the upload, which this method may close
+         * @throws IOException to abort the upload
+         */
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private interface Filler {
+        void fill(UploadStream out) throws IOException;
+    }
+
+    private final StripedParts parts;
+    private final LongConsumer progress;
+
+    StripedObject(StripedParts parts, LongConsumer progress) {
+        this.parts = parts;
+        this.progress = progress;
+    }
+
+    /** {@return the object's name} */
+    public Bytes name() {
+        return parts.name;
+    }
+
+    /**
+     * {@return a handle whose uploads and downloads report their progress}
+     *
+     * @param bytesDone gets the number of bytes that are durable or delivered, about once for each block, and last the
+     *     object's size. It runs on the thread of a blocking transfer. If it throws, the transfer fails with that
+     *     exception.
+     */
+    public StripedObject withProgress(LongConsumer bytesDone) {
+        return new StripedObject(parts, bytesDone);
+    }
+
+    /**
+     * Replaces the object by the contents of a file. Ceph: {@code rados --striper put}.
+     *
+     * @param file the file to read
+     * @return the object's size in bytes
+     * @throws IOException if the file cannot be read
+     * @throws RadosException with EBUSY while the object is in use, or with EINTR if the thread is interrupted
+     */
+    public long upload(Path file) throws IOException {
+        try (FileChannel source = FileChannel.open(file)) {
+            return upload(source);
+        }
+    }
+
+    /**
+     * Replaces the object by the rest of a stream. Ceph: rados_striper_write_full.
+     *
+     * @param source the stream, which stays open
+     * @return the object's size in bytes
+     * @throws IOException if the stream fails
+     * @throws RadosException with EBUSY while the object is in use, or with EINTR if the thread is interrupted
+     */
+    public long upload(InputStream source) throws IOException {
+        return fill(out -> {
+            for (int count = 0; count >= 0; ) {
+                ByteBuffer space = out.space();
+                int at = space.arrayOffset() + space.position();
+                count = source.read(space.array(), at, Math.min(space.remaining(), COPY_BYTES));
+                space.position(space.position() + Math.max(0, count));
+            }
+        });
+    }
+
+    /**
+     * Replaces the object by the rest of a channel. Ceph: rados_striper_write_full.
+     *
+     * @param source a blocking channel, which stays open
+     * @return the object's size in bytes
+     * @throws IOException if the channel fails
+     * @throws RadosException with EBUSY while the object is in use, or with EINTR if the thread is interrupted
+     */
+    public long upload(ReadableByteChannel source) throws IOException {
+        return upload(Channels.newInputStream(source));
+    }
+
+    /**
+     * Replaces the object by what a function writes. The object is completed only if the function returns normally.
+     *
+     * @param producer writes the data
+     * @return the object's size in bytes
+     * @throws IOException if the function throws it
+     * @throws RadosException with EBUSY while the object is in use, or with EINTR if the thread is interrupted
+     */
+    public long uploadFrom(Producer producer) throws IOException {
+        return fill(producer::writeTo);
+    }
+
+    private long fill(Filler filler) throws IOException {
+        UploadStream out = new UploadStream(parts, new Upload(parts, progress), false);
+        try {
+            filler.fill(out);
+            return out.commit();
+        } catch (IOException e) {
+            RuntimeException ofCluster = out.failure();
+            if (ofCluster != null) {
+                throw ofCluster;
+            }
+            throw e;
+        } finally {
+            out.abort();
+        }
+    }
+
+    /**
+     * Replaces the object by the buffers of a publisher, without blocking. The requests to the publisher and the
+     * progress callback run where the {@linkplain io.spirula.librados.WatchHandler handlers of watches} do.
+     *
+     * @param source the publisher, which must not change a buffer before it is asked for the next one
+     * @return a future of the object's size in bytes. It fails with a {@link RadosException} or with the publisher's
+     *     error, after the parts have been removed. Cancelling it aborts the upload in the background.
+     */
+    public CompletableFuture<Long> upload(Flow.Publisher<ByteBuffer> source) {
+        UploadSubscriber subscriber = new UploadSubscriber(parts, new Upload(parts, progress));
+        source.subscribe(subscriber);
+        return subscriber.result;
+    }
+
+    /**
+     * Begins an upload that ends when its stream is closed. A {@code try} statement also closes the stream if its body
+     * throws, which would complete the object with a part of the data. So call {@link UploadStream#abort} in that case,
+     * or use {@link #uploadFrom}, which does.
+     *
+     * @return the stream, which is buffered
+     */
+    public UploadStream newOutputStream() {
+        return new UploadStream(parts, new Upload(parts, progress), true);
+    }
+
+    /**
+     * Copies the object to a file. If that fails after the object has been opened, the file is deleted. Ceph:
+     * {@code rados --striper get}.
+     *
+     * @param file the file to create or to overwrite
+     * @return the object's size in bytes
+     * @throws IOException if the file cannot be written
+     * @throws RadosException with ENOENT if the object does not exist, or with EBUSY while it is being replaced
+     */
+    public long download(Path file) throws IOException {
+        ReadAhead blocks = ReadAhead.openBlocking(parts);
+        try {
+            OutputStream opened = Files.newOutputStream(file);
+            try (opened) {
+                return copy(blocks, opened);
+            } catch (IOException | RuntimeException e) {
+                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                    Files.delete(file);
+                }
+                throw e;
+            }
+        } finally {
+            blocks.closeBlocking();
+        }
+    }
+
+    /**
+     * Copies the object to a stream. Ceph: rados_striper_read.
+     *
+     * @param target the stream, which stays open
+     * @return the object's size in bytes
+     * @throws IOException if the stream fails
+     * @throws RadosException with ENOENT if the object does not exist, or with EBUSY while it is being replaced
+     */
+    public long download(OutputStream target) throws IOException {
+        ReadAhead blocks = ReadAhead.openBlocking(parts);
+        try {
+            return copy(blocks, target);
+        } finally {
+            blocks.closeBlocking();
+        }
+    }
+
+    /**
+     * Copies the object to a channel. Ceph: rados_striper_read.
+     *
+     * @param target a blocking channel, which stays open
+     * @return the object's size in bytes
+     * @throws IOException if the channel fails
+     * @throws RadosException with ENOENT if the object does not exist, or with EBUSY while it is being replaced
+     */
+    public long download(WritableByteChannel target) throws IOException {
+        return download(Channels.newOutputStream(target));
+    }
+
+    private long copy(ReadAhead blocks, OutputStream target) throws IOException {
+        blocks.expect(Long.MAX_VALUE);
+        do {
+            Bytes block = parts.await(blocks::next);
+            for (int at = 0; at < block.size(); at += COPY_BYTES) {
+                target.write(block.backingArray(), block.backingOffset() + at, Math.min(COPY_BYTES, block.size() - at));
+            }
+            progress.accept(blocks.position());
+        } while (blocks.position() < blocks.size());
+        return blocks.size();
+    }
+
+    /**
+     * Returns a publisher that reads the object anew for each subscriber. The subscriber is called where the
+     * {@linkplain io.spirula.librados.WatchHandler handlers of watches} are. It holds the object's lock until it has
+     * received all data or has cancelled.
+     *
+     * @return a publisher of read-only buffers of up to 4 MiB, which fails with a {@link RadosException}
+     */
+    public Flow.Publisher<ByteBuffer> publisher() {
+        return subscriber -> new DownloadSubscription(parts, progress, Objects.requireNonNull(subscriber)).start();
+    }
+
+    /**
+     * Opens the object for reading. The stream's errors are those of a {@link StripedChannel}.
+     *
+     * @return a stream that reads ahead, skips without reading, and holds the object's lock until it is closed
+     * @throws RadosException with ENOENT if the object does not exist, or with EBUSY while it is being replaced
+     */
+    public InputStream newInputStream() {
+        return Channels.newInputStream(newChannel());
+    }
+
+    /**
+     * Opens the object like a file. The options mean what they mean for {@link Files#newByteChannel(Path,
+     * OpenOption...)}.
+     *
+     * @param options any of READ, WRITE, APPEND, CREATE, CREATE_NEW and TRUNCATE_EXISTING; none to read
+     * @return a channel that holds the object's shared lock until it is closed
+     * @throws RadosException with ENOENT if the object does not exist and is not to be created, with EEXIST if it
+     *     exists despite CREATE_NEW, or with EBUSY while it is being replaced
+     * @throws UnsupportedOperationException for other options
+     */
+    public StripedChannel newChannel(OpenOption... options) {
+        return new StripedChannel(parts, Set.copyOf(List.of(options)));
+    }
+
+    /**
+     * Writes a part of the object in place. Creates the object if it does not exist. The write is not atomic: a reader
+     * or a failure may see a part of it. Ceph: rados_striper_write.
+     *
+     * @param offset the first byte to write
+     * @param data the bytes
+     * @throws RadosException with EOPNOTSUPP if the pool is erasure-coded without overwrites, and the write does not
+     *     append to whole stripes of its RADOS objects. The object then keeps its size and data.
+     * @throws IllegalArgumentException if the offset is negative
+     */
+    public void write(long offset, Bytes data) {
+        checkRange(offset, data.size());
+        parts.await(() -> parts.createIfMissing()
+                .thenCompose(isNew -> StripedParts.under(
+                        parts.lockShared(),
+                        lock -> parts.header()
+                                .thenCompose(header -> parts.prepareWrite(header.layout(), offset, data.size(), true)
+                                        .thenCompose(
+                                                v -> StripedParts.afterWrites(parts.write(header.layout(), offset, data)
+                                                        .thenRun(lock::check)))))));
+    }
+
+    /**
+     * Reads a part of the object. Ceph: rados_striper_read.
+     *
+     * @param offset the first byte to read
+     * @param length the most bytes to read; unlike for a RADOS object, 0 reads nothing
+     * @return the bytes, which are fewer only at the object's end
+     * @throws RadosException with ENOENT if the object does not exist
+     * @throws IllegalArgumentException if a number is negative
+     */
+    public Bytes read(long offset, int length) {
+        checkRange(offset, length);
+        ReadAhead blocks = ReadAhead.openBlocking(parts);
+        try {
+            return parts.await(() -> blocks.read(offset, Math.clamp(blocks.size() - offset, 0, length)));
+        } finally {
+            blocks.closeBlocking();
+        }
+    }
+
+    private static void checkRange(long offset, int length) {
+        if (offset < 0 || length < 0 || offset + length < 0) {
+            throw new IllegalArgumentException("invalid range: " + length + " bytes at " + offset);
+        }
+    }
+
+    /**
+     * {@return the object's size in bytes} Ceph: rados_striper_stat.
+     *
+     * @throws RadosException with ENOENT if the object does not exist
+     */
+    public long size() {
+        return parts.await(parts::header).size();
+    }
+
+    /**
+     * {@return the object's size, and the time of the last change of its first RADOS object} Taking the lock is such a
+     * change, also for a read. Ceph: rados_striper_stat.
+     *
+     * @throws RadosException with ENOENT if the object does not exist
+     */
+    public ObjectStat stat() {
+        return new ObjectStat(size(), parts.io.stat(parts.first).modified());
+    }
+
+    /**
+     * {@return the value of an extended attribute} Ceph: rados_striper_getxattr.
+     *
+     * @param name the attribute's name
+     * @throws RadosException with ENOENT if the object does not exist, or with ENODATA if the attribute does not
+     */
+    public Bytes xattr(String name) {
+        return parts.io.xattr(parts.first, name);
+    }
+
+    /**
+     * {@return the extended attributes by name, without the striper's own} Ceph: rados_striper_getxattrs.
+     *
+     * @throws RadosException with ENOENT if the object does not exist
+     */
+    public Map<Bytes, Bytes> xattrs() {
+        Map<Bytes, Bytes> attributes = new LinkedHashMap<>(parts.io.xattrs(parts.first));
+        StripedHeader.ATTRIBUTES.forEach(name -> attributes.remove(Bytes.of(name)));
+        return Collections.unmodifiableMap(attributes);
+    }
+
+    /**
+     * Sets an extended attribute. Creates the object if it does not exist. Ceph: rados_striper_setxattr.
+     *
+     * @param name the attribute's name
+     * @param value its value
+     * @throws RadosException with EBUSY while the object is being replaced, truncated or removed
+     */
+    public void setXattr(String name, Bytes value) {
+        parts.await(() -> parts.createIfMissing()
+                .thenCompose(isNew -> StripedParts.under(
+                        parts.lockShared(),
+                        lock -> parts.data.operate(
+                                parts.first, lock.guardedWrite().setXattr(name, value)))));
+    }
+
+    /**
+     * Removes an extended attribute. Ceph: rados_striper_rmxattr.
+     *
+     * @param name the attribute's name
+     * @throws RadosException with ENOENT if the object does not exist
+     */
+    public void removeXattr(String name) {
+        parts.io.removeXattr(parts.first, name);
+    }
+
+    /**
+     * Truncates the object, or extends it with zeros. Ceph: rados_striper_trunc.
+     *
+     * @param size the new size in bytes
+     * @throws RadosException with ENOENT if the object does not exist, or with EBUSY while it is in use
+     * @throws IllegalArgumentException if the size is negative
+     */
+    public void truncate(long size) {
+        checkRange(size, 0);
+        parts.await(() -> parts.truncate(size));
+    }
+
+    /**
+     * Removes the object, or the parts that an unfinished upload or removal has left. That also works in a full pool.
+     * Ceph: rados_striper_remove.
+     *
+     * @throws RadosException with ENOENT if the object does not exist, or with EBUSY while it is in use
+     */
+    public void remove() {
+        parts.await(() -> StripedParts.under(
+                parts.lockExclusive(false),
+                lock -> parts.anyHeader().thenCompose(header -> parts.remove(header, lock))));
+    }
+
+    @Override
+    public String toString() {
+        return parts.toString();
+    }
+}

@@ -1,0 +1,366 @@
+package io.spirula.librados.striper;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.HeldLock;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.LockRequest;
+import io.spirula.librados.ObjectOperation;
+import io.spirula.librados.ObjectStat;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.WriteOperation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/** The asynchronous operations on the RADOS objects of one striped object. Their futures complete on the reactor. */
+final class StripedParts {
+    static final int BLOCK_BYTES = 4 << 20;
+
+    /** The lock outlasts the time in which a cluster replaces an OSD that hangs. */
+    private static final LockRequest EXCLUSIVE =
+            LockRequest.of(StripedHeader.LOCK).withDuration(Duration.ofMinutes(1));
+
+    private static final LockRequest SHARED = EXCLUSIVE.withTag("Tag").onExistingObject();
+    private static final int BATCH = 64;
+
+    final Striper striper;
+    final IoCtx io;
+    final AsyncIoCtx data;
+    final Bytes name;
+    final Bytes first;
+    /** The I/O context for locks and removals, so that objects in a full pool can be read and removed. */
+    private final AsyncIoCtx despiteFull;
+
+    StripedParts(Striper striper, Bytes name) {
+        this.striper = striper;
+        this.name = name;
+        io = striper.io;
+        data = RadosInternals.onReactor(io);
+        despiteFull = RadosInternals.onReactor(io.withFullTry());
+        first = name(name, 0);
+    }
+
+    static Bytes name(Bytes object, long number) {
+        return Bytes.concat(List.of(object, Bytes.of("." + HexFormat.of().toHexDigits(number))));
+    }
+
+    Bytes part(long number) {
+        return name(name, number);
+    }
+
+    <T> T await(Supplier<CompletableFuture<T>> series) {
+        return RadosInternals.await(io, series);
+    }
+
+    /** Reads the header, also that of an incomplete object. */
+    CompletableFuture<StripedHeader> anyHeader() {
+        return data.xattrs(first).thenApply(attributes -> {
+            try {
+                return StripedHeader.decode(attributes);
+            } catch (IllegalArgumentException e) {
+                throw RadosException.of(Errno.EINVAL, "the layout or the size of " + this + " is malformed", e);
+            }
+        });
+    }
+
+    /** Reads the header. Fails with ENOENT if the object is missing or incomplete. */
+    CompletableFuture<StripedHeader> header() {
+        return anyHeader().thenApply(header -> {
+            if (!header.isComplete()) {
+                throw RadosException.of(Errno.ENOENT, this + ", whose upload or removal has not ended");
+            }
+            return header;
+        });
+    }
+
+    CompletableFuture<HeldLock> lockShared() {
+        return explained(despiteFull.holdShared(first, SHARED), "uploaded, truncated or removed");
+    }
+
+    CompletableFuture<HeldLock> lockExclusive(boolean creates) {
+        return explained(
+                (creates ? data : despiteFull).holdExclusive(first, creates ? EXCLUSIVE : EXCLUSIVE.onExistingObject()),
+                "read or written");
+    }
+
+    private CompletableFuture<HeldLock> explained(CompletableFuture<HeldLock> lock, String activity) {
+        return lock.exceptionallyCompose(error -> {
+            RadosException e = RadosException.of(error);
+            return failedFuture(
+                    e.is(Errno.EBUSY)
+                            ? RadosException.of(Errno.EBUSY, this + " is being " + activity)
+                            : e.is(Errno.ENOENT) ? RadosException.of(Errno.ENOENT, toString()) : e);
+        });
+    }
+
+    /** Releases a lock. A failure is ignored, because the lock then expires, or has ended with its object. */
+    static CompletableFuture<Void> release(HeldLock lock) {
+        return settled(lock.closeAsync());
+    }
+
+    /** Runs {@code work} under a lock, and releases the lock in any case. */
+    static <T> CompletableFuture<T> under(
+            CompletableFuture<HeldLock> taken, Function<HeldLock, CompletableFuture<T>> work) {
+        return taken.thenCompose(lock -> {
+            CompletableFuture<T> done = completedFuture(lock).thenCompose(work);
+            return settled(done).thenCompose(v -> release(lock)).thenCompose(v -> done);
+        });
+    }
+
+    /** Creates an object with its header and its first RADOS object's data at once. Fails with EEXIST if it exists. */
+    CompletableFuture<Void> create(Bytes contents) {
+        WriteOperation creation = new WriteOperation().create(true).writeFull(contents);
+        return done(data.operate(first, new StripedHeader(striper.layout, contents.size(), true).encode(creation)));
+    }
+
+    /** Creates an empty object unless a complete one exists. Returns whether it has created one. */
+    CompletableFuture<Boolean> createIfMissing() {
+        Supplier<CompletableFuture<Boolean>> creation =
+                () -> recover(create(Bytes.EMPTY).thenApply(v -> true), Errno.EEXIST, () -> completedFuture(false));
+        CompletableFuture<Boolean> ofExisting = anyHeader()
+                .thenCompose(header -> header.isComplete()
+                        ? completedFuture(false)
+                        : under(lockExclusive(false), this::removeIfIncomplete).thenCompose(v -> creation.get()));
+        return recover(ofExisting, Errno.ENOENT, creation);
+    }
+
+    /**
+     * Prepares a write in place. It refuses one that an erasure-coded pool without overwrites would refuse, because the
+     * size must not grow in that case.
+     *
+     * @param extend whether to raise the size to the write's end
+     */
+    CompletableFuture<Void> prepareWrite(StripeLayout layout, long offset, int length, boolean extend) {
+        int alignment = RadosInternals.appendAlignment(io);
+        List<StripeLayout.Extent> checked = alignment == 0 ? List.of() : layout.extents(offset, length);
+        return all(checked.stream()
+                        .map(extent -> checkAppends(extent, alignment))
+                        .toList())
+                .thenCompose(v -> extend ? extend(offset + length) : nothing());
+    }
+
+    private CompletableFuture<Void> checkAppends(StripeLayout.Extent extent, int alignment) {
+        return recover(
+                        data.stat(part(extent.object())).thenApply(ObjectStat::size),
+                        Errno.ENOENT,
+                        () -> completedFuture(0L))
+                .thenAccept(size -> {
+                    if (extent.offset() != size || size % alignment != 0) {
+                        throw RadosException.of(
+                                Errno.EOPNOTSUPP,
+                                "without allow_ec_overwrites, pool '" + io.poolName()
+                                        + "' only appends at multiples of " + alignment + " bytes");
+                    }
+                });
+    }
+
+    /** Raises the size attribute to at least {@code size}. */
+    private CompletableFuture<Void> extend(long size) {
+        WriteOperation ifSmaller = new WriteOperation()
+                .assertExists()
+                .compareXattr(StripedHeader.SIZE, ObjectOperation.Comparison.GREATER, size)
+                .setXattr(StripedHeader.SIZE, StripedHeader.text(size));
+        return unless(Errno.ECANCELED, data.operate(first, ifSmaller));
+    }
+
+    /** Replaces the header, or fails with EBUSY if the lock has been lost. */
+    CompletableFuture<Void> store(StripedHeader header, HeldLock lock) {
+        return done(data.operate(first, header.encode(lock.guardedWrite())));
+    }
+
+    /** Writes data to the RADOS objects in place, and leaves the header alone. */
+    CompletableFuture<Void> write(StripeLayout layout, long offset, Bytes contents) {
+        return write(data, layout, offset, contents, false);
+    }
+
+    /**
+     * Writes a block of an upload. The lock is on another RADOS object, so no OSD can fence the block. To keep it out
+     * of the next owner's data, it is sent only if the lock is still held, and not again after the lock may have
+     * expired.
+     */
+    CompletableFuture<Void> upload(WriteBehind.Block block, HeldLock lock) {
+        return data.operate(first, lock.guardedWrite()).thenCompose(held -> {
+            Duration timeout = Collections.min(List.of(lock.check(), io.timeout()));
+            return write(
+                    RadosInternals.onReactor(io.withTimeout(timeout)),
+                    striper.layout,
+                    block.offset(),
+                    block.data(),
+                    true);
+        });
+    }
+
+    private CompletableFuture<Void> write(
+            AsyncIoCtx to, StripeLayout layout, long offset, Bytes contents, boolean isNew) {
+        List<CompletableFuture<Void>> writes = new ArrayList<>();
+        for (StripeLayout.Extent extent : layout.extents(offset, contents.size())) {
+            Bytes slices = extent.gather(contents);
+            writes.add(
+                    isNew && extent.offset() == 0
+                            ? to.writeFull(part(extent.object()), slices)
+                            : to.write(part(extent.object()), extent.offset(), slices));
+        }
+        return all(writes);
+    }
+
+    /** Reads a range that lies within the object's size. Holes read as zeros. */
+    CompletableFuture<Bytes> read(StripeLayout layout, long offset, int length) {
+        List<StripeLayout.Extent> extents = layout.extents(offset, length);
+        List<CompletableFuture<Bytes>> reads = extents.stream()
+                .map(e -> recover(
+                        data.read(part(e.object()), e.offset(), e.length()),
+                        Errno.ENOENT,
+                        () -> completedFuture(Bytes.EMPTY)))
+                .toList();
+        return all(reads).thenApply(v -> {
+            if (reads.size() == 1 && reads.getFirst().join().size() == length) {
+                return reads.getFirst().join();
+            }
+            byte[] joined = new byte[length];
+            for (int i = 0; i < reads.size(); i++) {
+                extents.get(i).scatter(reads.get(i).join(), joined);
+            }
+            return Bytes.wrap(joined);
+        });
+    }
+
+    /** Truncates or extends the object. */
+    CompletableFuture<Void> truncate(long size) {
+        return under(
+                lockExclusive(false),
+                lock -> header().thenCompose(header -> {
+                    StripedHeader changed = new StripedHeader(header.layout(), size, true);
+                    // The size comes last, so that a repeated call finds all parts.
+                    return afterWrites((size < header.size() ? cut(header, changed, lock) : nothing())
+                            .thenCompose(v -> store(changed, lock)));
+                }));
+    }
+
+    private CompletableFuture<Void> cut(StripedHeader old, StripedHeader changed, HeldLock lock) {
+        var file = old.layout().ofFile();
+        return removeParts(changed.parts(), old, lock)
+                .thenCompose(v -> inBatches(
+                        file.firstObjectAt(changed.size()),
+                        changed.parts(),
+                        lock,
+                        n -> unless(Errno.ENOENT, truncatePart(part(n), file.objectBytes(n, changed.size())))));
+    }
+
+    /** An erasure-coded pool without overwrites cannot truncate, so there the object is rewritten. */
+    private CompletableFuture<Void> truncatePart(Bytes part, long size) {
+        if (RadosInternals.appendAlignment(io) == 0) {
+            return despiteFull.truncate(part, size);
+        }
+        CompletableFuture<Bytes> kept = size == 0 ? completedFuture(Bytes.EMPTY) : data.read(part, 0, (int) size);
+        return kept.thenCompose(contents -> despiteFull.writeFull(part, contents));
+    }
+
+    /**
+     * Marks an object as incomplete, so that no reader takes it for a whole one, and removes all parts but the first.
+     */
+    CompletableFuture<Void> empty(StripedHeader header, HeldLock lock) {
+        if (header.parts() == 1) {
+            return nothing();
+        }
+        StripedHeader marked = new StripedHeader(header.layout(), header.size(), false);
+        return despiteFull
+                .operate(first, marked.encode(lock.guardedWrite()))
+                .thenCompose(v -> removeParts(1, header, lock));
+    }
+
+    CompletableFuture<Void> remove(StripedHeader header, HeldLock lock) {
+        return afterWrites(empty(header, lock)
+                .thenCompose(
+                        v -> done(despiteFull.operate(first, lock.guardedWrite().remove()))));
+    }
+
+    CompletableFuture<Void> removeIfIncomplete(HeldLock lock) {
+        return anyHeader().thenCompose(header -> header.isComplete() ? nothing() : remove(header, lock));
+    }
+
+    private CompletableFuture<Void> removeParts(long from, StripedHeader header, HeldLock lock) {
+        return inBatches(from, header.parts(), lock, n -> unless(Errno.ENOENT, despiteFull.remove(part(n))));
+    }
+
+    /** Runs an operation for each number from {@code to - 1} down to {@code from}, while the lock is held. */
+    private static CompletableFuture<Void> inBatches(
+            long from, long to, HeldLock lock, LongFunction<CompletableFuture<Void>> operation) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        runBatch(
+                from,
+                to,
+                n -> {
+                    lock.check();
+                    return operation.apply(n);
+                },
+                result);
+        return result;
+    }
+
+    private static void runBatch(
+            long from, long to, LongFunction<CompletableFuture<Void>> operation, CompletableFuture<Void> result) {
+        List<CompletableFuture<Void>> batch = new ArrayList<>();
+        for (long n = to - 1; n >= from && batch.size() < BATCH; n--) {
+            batch.add(completedFuture(n).thenCompose(operation::apply));
+        }
+        Futures.whenDone(all(batch), (v, error) -> {
+            if (error != null) {
+                result.completeExceptionally(error);
+            } else if (batch.size() < BATCH) {
+                result.complete(null);
+            } else {
+                runBatch(from, to - BATCH, operation, result);
+            }
+        });
+    }
+
+    static CompletableFuture<Void> nothing() {
+        return CompletableFuture.allOf();
+    }
+
+    static CompletableFuture<Void> done(CompletableFuture<?> call) {
+        return CompletableFuture.allOf(call);
+    }
+
+    static CompletableFuture<Void> all(Collection<? extends CompletableFuture<?>> calls) {
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Returns a future that succeeds when a call has ended in any way. */
+    static CompletableFuture<Void> settled(CompletableFuture<?> call) {
+        return done(call.handle((value, error) -> true));
+    }
+
+    static CompletableFuture<Void> unless(int errno, CompletableFuture<?> call) {
+        return recover(done(call), errno, StripedParts::nothing);
+    }
+
+    static <T> CompletableFuture<T> recover(
+            CompletableFuture<T> call, int errno, Supplier<CompletableFuture<T>> instead) {
+        return call.exceptionallyCompose(e -> RadosException.of(e).is(errno) ? instead.get() : failedFuture(e));
+    }
+
+    /** Marks the failure of a series of writes as one that may have changed something. */
+    static <T> CompletableFuture<T> afterWrites(CompletableFuture<T> series) {
+        return series.exceptionallyCompose(error -> failedFuture(RadosInternals.afterWrites(error)));
+    }
+
+    @Override
+    public String toString() {
+        return "striped object '" + name + "' in pool '" + io.poolName() + "'";
+    }
+}
