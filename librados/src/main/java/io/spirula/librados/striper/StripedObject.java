@@ -38,8 +38,8 @@ import java.util.function.LongConsumer;
  *
  * <ul>
  *   <li>The old object stays whole if the upload ends before it has sent its first block of 4 MiB.
- *   <li>If the old and the new data each fit into one RADOS object, the replacement is atomic.
- *   <li>If only the reply to the last step is lost, the new object is complete.
+ *   <li>With the default layout, the replacement is atomic if both versions are smaller than 4 MiB.
+ *   <li>If the upload fails or is cancelled during its last step, the new object may be complete.
  * </ul>
  *
  * <p>If the client dies or loses the cluster, the uploaded parts keep their space until the object is removed or
