@@ -30,6 +30,7 @@
     <module>common/core</module>
     <module>common/server</module>
     <module>librados</module>
+    <module>librados/admin</module>
     <module>librados/micrometer</module>
     <module>mgr</module>
     <module>mon</module>

@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Runs the client's tests on Spirula. */
-class ClientOnSpirulaTest extends StriperContract {
+class ClientOnSpirulaTest extends AdminContract {
     private final InProcessCluster cluster = InProcessCluster.builder().osds(3).start();
 
     @Override

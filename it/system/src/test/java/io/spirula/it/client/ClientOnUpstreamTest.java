@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the client's tests on upstream Ceph. */
 @SystemTier
-class ClientOnUpstreamTest extends StriperContract {
+class ClientOnUpstreamTest extends AdminContract {
     private @Nullable UpstreamCluster cluster;
 
     @Override

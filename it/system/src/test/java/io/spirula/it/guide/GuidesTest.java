@@ -43,6 +43,7 @@ class GuidesTest {
         import io.spirula.common.pg.NotifyReplies;
         import io.spirula.simulator.*;
         import io.spirula.librados.*;
+        import io.spirula.librados.admin.*;
         import io.spirula.librados.striper.*;
         import java.io.InputStream;
         import java.nio.ByteBuffer;
