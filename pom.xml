@@ -32,6 +32,7 @@
     <module>librados</module>
     <module>librados/admin</module>
     <module>librados/micrometer</module>
+    <module>rbd</module>
     <module>mgr</module>
     <module>mon</module>
     <module>osd</module>

@@ -30,6 +30,7 @@
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spirula</groupId><artifactId>spirula-rbd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados-micrometer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId><version>${project.version}</version></dependency>

@@ -32,7 +32,7 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-Xdoclint:all/protected</arg>
-                <arg>-Xdoclint/package:-io.spirula.librados.objecter</arg>
+                <arg>-Xdoclint/package:-io.spirula.librados.objecter,-io.spirula.librados.internal</arg>
               </compilerArgs>
             </configuration>
           </execution>

@@ -18,6 +18,7 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-rbd</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -16,6 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-rbd</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId></dependency>

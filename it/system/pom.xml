@@ -24,6 +24,7 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-tools</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-rbd</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId></dependency>

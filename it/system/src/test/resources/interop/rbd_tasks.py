@@ -1,4 +1,4 @@
-"""Removes images with the manager's tasks. Usage: rbd_tasks.py CONF STEP. A step fails with an assertion."""
+"""Removes and flattens images with the manager's tasks. Usage: rbd_tasks.py CONF STEP. A step fails with an assertion."""
 import errno
 import json
 import re
@@ -306,10 +306,35 @@ def refuse():
         create(io, 'mirrored', MAPPED | rbd.RBD_FEATURE_JOURNALING)
         RBD.mirror_mode_set(io, rbd.RBD_MIRROR_MODE_POOL)
         RBD.pool_metadata_set(io, 'conf_rbd_move_to_trash_on_remove', 'true')
-        for action, name in (('flatten', 'member'), ('migration execute', 'target'), ('remove', 'mirrored'),
-                             ('remove', 'member')):
+        for action, name in (('migration execute', 'target'), ('remove', 'mirrored'), ('remove', 'member')):
             code, text = mgr('rbd task add ' + action, csi, image_spec='kept/' + name)
             assert code and 'No handler found' in text, (action, text)
+
+
+def flatten():
+    parents, clones = pool('parents'), pool('clones')
+    create(parents, 'base')
+    with rbd.Image(parents, 'base') as base:
+        base.create_snap('s')
+        base.protect_snap('s')
+        data = base.read(0, base.size())
+    for name, version, data_pool in ('used', '2', None), ('unlisted', '1', None), ('apart', '2', 'parents'):
+        cluster.conf_set('rbd_default_clone_format', version)
+        RBD.clone(parents, 'base', 's', clones, name, data_pool=data_pool)
+    with rbd.Image(clones, 'used') as image:
+        image.write(b'y', 0)
+        added = json.loads(mgr('rbd task add flatten', image_spec='clones/used')[1])
+        same((added['message'], added['refs']['action']), ('Flattening image clones/used', 'flatten'))
+        same(outcome(added['id']), 'done')
+        image.write(b'z', 1)
+        same((image.overlap(), image.read(0, image.size())), (0, b'yz' + data[2:]))
+    code, text = mgr('rbd task add flatten', image_spec='parents/base')
+    assert code == errno.ENOENT and 'does not have a parent' in text, text
+
+    # Nothing proves that the owners of these images may read their parent, or write their data pool.
+    for name in 'unlisted', 'apart':
+        code, text = mgr('rbd task add flatten', image_spec='clones/' + name)
+        assert code and 'No handler found' in text, text
 
 
 def place_data(rule):
@@ -358,4 +383,4 @@ def resume():
          dict(rbd_directory=[], rbd_info=[], rbd_task=[], rbd_trash=[]))
 
 
-{'compare': compare, 'refuse': refuse, 'stall': stall, 'resume': resume}[sys.argv[2]]()
+{'compare': compare, 'flatten': flatten, 'refuse': refuse, 'stall': stall, 'resume': resume}[sys.argv[2]]()

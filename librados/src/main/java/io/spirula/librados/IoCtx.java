@@ -175,7 +175,7 @@ public final class IoCtx {
         return with(async.settings.withFullTry());
     }
 
-    private IoCtx with(IoCtxSettings settings) {
+    IoCtx with(IoCtxSettings settings) {
         return new IoCtx(async.with(settings));
     }
 

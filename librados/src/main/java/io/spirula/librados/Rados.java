@@ -30,7 +30,7 @@ public final class Rados implements AutoCloseable {
      */
     private final AsyncRados async;
 
-    private Rados(RadosClient client) {
+    Rados(RadosClient client) {
         this.client = client;
         async = new AsyncRados(client, null);
     }

@@ -52,6 +52,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,8 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     /** The maximum number of sequential monitor requests that one call may send, each with its own timeout. */
     private static final int MAX_MONITOR_REQUESTS = 6;
 
+    final Config config;
+    final RandomGenerator random;
     final RadosSettings settings;
     /** Completes the futures of asynchronous calls; null for the reactor. */
     final @Nullable Executor callbacks;
@@ -81,7 +84,6 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     final Objecter objecter;
     final DaemonCommandClient daemonCommands;
 
-    private final Config config;
     private final FutureWaiter waiter;
     /** The reactor if it belongs to this client alone. */
     private final @Nullable NettyReactor ownReactor;
@@ -126,7 +128,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         reactor = environment.reactor();
         waiter = environment.waiter;
         throttle = new InFlightOpThrottle(reactor, settings.operationsInFlight, settings.bytesInFlight);
-        var random = environment.random();
+        random = environment.random();
         auth = new CephxClientAuthenticator(
                 authSettings,
                 config.name(),
@@ -292,11 +294,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
      * @param ownTimeout the time within which the call ends by itself
      */
     <T> T await(Supplier<CompletableFuture<T>> start, Duration ownTimeout) {
-        if (reactor.isCurrent()) {
-            throw new IllegalStateException(
-                    "a blocking call on the client's own reactor would wait for itself: use the asynchronous calls"
-                            + " there, or continue elsewhere with thenApplyAsync or the builder's executor");
-        }
+        checkMayBlock();
         CompletableFuture<T> result = start.get();
         try {
             return waiter.get(result, ownTimeout.plus(GRACE));
@@ -310,6 +308,29 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
             result.cancel(false);
             Thread.currentThread().interrupt();
             throw RadosException.of(Errno.EINTR, "interrupted", e).written(mayWrite(result));
+        }
+    }
+
+    boolean awaitEvent(CompletableFuture<?> event, Duration timeout) {
+        checkMayBlock();
+        try {
+            waiter.get(event, timeout);
+            return true;
+        } catch (ExecutionException e) {
+            throw RadosException.of(e).copy();
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RadosException.of(Errno.EINTR, "interrupted", e).written(false);
+        }
+    }
+
+    private void checkMayBlock() {
+        if (reactor.isCurrent()) {
+            throw new IllegalStateException(
+                    "a blocking call on the client's own reactor would wait for itself: use the asynchronous calls"
+                            + " there, or continue elsewhere with thenApplyAsync or the builder's executor");
         }
     }
 

@@ -159,6 +159,31 @@ public final class RadosInternals {
         return io.async;
     }
 
+    /** A handler that runs on the client's reactor, whichever executor the application has. It must not block. */
+    public interface ReactorWatchHandler extends WatchHandler {}
+
+    /** Returns the client to which an I/O context belongs. */
+    public static Rados rados(IoCtx io) {
+        return new Rados(io.async.client);
+    }
+
+    public static Config config(IoCtx io) {
+        return io.async.client.config;
+    }
+
+    public static Reactor reactor(IoCtx io) {
+        return io.async.client.reactor;
+    }
+
+    public static RandomGenerator random(IoCtx io) {
+        return io.async.client.random;
+    }
+
+    /** Returns a context with the same settings for another pool. Fails with ENOENT if that does not exist. */
+    public static IoCtx inPool(IoCtx io, long pool) {
+        return rados(io).ioCtx(pool).with(io.async.settings);
+    }
+
     /** Returns whether an I/O context reads from a snapshot. */
     public static boolean isAtSnapshot(IoCtx io) {
         return io.async.settings.snapshot() != ObjectId.HEAD;
@@ -182,9 +207,26 @@ public final class RadosInternals {
         return io.async.client.await(() -> series.get().copy(), SERIES_TIMEOUT);
     }
 
+    /**
+     * Waits for an event, and returns false if it has not happened within the timeout.
+     *
+     * @throws RadosException with EINTR
+     */
+    public static boolean awaitEvent(IoCtx io, CompletableFuture<?> event, Duration timeout) {
+        return io.async.client.awaitEvent(event, timeout);
+    }
+
     /** Works like {@link #await}, also on a thread that was interrupted before. The thread stays interrupted. */
     public static <T> T awaitCleanup(IoCtx io, Supplier<CompletableFuture<T>> series) {
         return RadosClient.despiteInterrupt(() -> await(io, series));
+    }
+
+    /** Runs blocking calls, also on a thread that was interrupted before. The thread stays interrupted. */
+    public static void despiteInterrupt(Runnable calls) {
+        RadosClient.despiteInterrupt(() -> {
+            calls.run();
+            return true;
+        });
     }
 
     /** Returns the error of a call with several steps, whose earlier steps may have changed something. */

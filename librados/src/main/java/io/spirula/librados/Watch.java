@@ -26,7 +26,8 @@ public final class Watch implements AutoCloseable {
         this.what = what;
         client = io.client;
         timeout = io.timeout();
-        deliveries = new WatchEventQueue(handler, client.handlers);
+        deliveries = new WatchEventQueue(
+                handler, handler instanceof RadosInternals.ReactorWatchHandler ? client.reactor : client.handlers);
         int seconds = Math.clamp(watchTimeout.toSeconds(), 0, Integer.MAX_VALUE);
         core = client.objecter.lingers().watch(object, seconds, timeout, new WatchListener());
     }

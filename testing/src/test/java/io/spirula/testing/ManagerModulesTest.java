@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
-import io.spirula.mgr.client.RadosCalls;
+import io.spirula.librados.internal.RadosCalls;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -31,12 +31,22 @@ public final class AtomicFile {
             }
             return;
         }
+        writeSparse(file, channel -> contents.writeTo(Channels.newOutputStream(channel)));
+    }
+
+    /** Produces the contents of a file in any order. */
+    public interface SparseContents {
+        void writeTo(FileChannel empty) throws IOException;
+    }
+
+    /** Works like {@link #write} for a regular file, which may have holes. */
+    public static void writeSparse(Path file, SparseContents contents) throws IOException {
         Path target = Files.exists(file, LinkOption.NOFOLLOW_LINKS) ? file.toRealPath() : file.toAbsolutePath();
         Path directory = Objects.requireNonNull(target.getParent());
         Path partial = Files.createTempFile(directory, target.getFileName() + ".", ".partial");
         try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE);
                 FileChannel names = FileChannel.open(directory)) {
-            contents.writeTo(Channels.newOutputStream(channel));
+            contents.writeTo(channel);
             channel.force(true);
             Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
             names.force(true);

@@ -5,6 +5,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.librados.Rados;
+import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosInternals;
 import io.spirula.mgr.client.ClientRuntime;
 import java.time.Duration;
@@ -136,8 +137,12 @@ final class SimClientRuntime implements ClientRuntime {
 
     @Override
     public Rados connect(Config config) {
-        return RadosInternals.connect(
-                config, RadosInternals.environment(reactor, random, network.messengers(host), this));
+        return RadosInternals.connect(config, environment());
+    }
+
+    /** Returns the environment of a client whose blocking calls work in this runtime's jobs. */
+    RadosEnvironment environment() {
+        return RadosInternals.environment(reactor, random, network.messengers(host), this);
     }
 
     @Override

@@ -69,9 +69,4 @@ public interface ClientRuntime extends Executor, FutureWaiter {
             throw RadosException.of(Errno.EINTR, "interrupted", e);
         }
     }
-
-    /** Blocks for a period of time. */
-    default void sleep(Duration span) {
-        RadosCalls.unless(Errno.ETIMEDOUT, () -> await(new CompletableFuture<Boolean>(), span));
-    }
 }

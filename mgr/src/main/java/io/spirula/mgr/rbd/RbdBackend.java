@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the cluster fails or times out.
  */
 public interface RbdBackend {
-    /** The maximum number of image removal tasks that may be queued for one namespace of a pool. */
+    /** The maximum number of tasks that may be queued for one namespace of a pool. */
     int TASKS_OF_A_NAMESPACE_MAX = 2_500;
 
     /** The maximum size of an encoded rbd task, in bytes. */
@@ -34,28 +34,28 @@ public interface RbdBackend {
     }
 
     /**
-     * The image removal tasks that are stored in a pool, from all its namespaces.
+     * The tasks that are stored in a pool, from all its namespaces.
      *
      * @param lastSequence the highest sequence number in use, including those of tasks that Spirula cannot run
      */
-    record StoredRemovalTasks(List<ImageRemovalTask> tasks, long lastSequence) {}
+    record StoredTasks(List<ImageTask> tasks, long lastSequence) {}
 
     /**
-     * The result of looking up an rbd image before a removal task is created for it.
+     * The result of looking up an rbd image before a task is created for it.
      *
      * @param id empty if there is no such image
-     * @param refusal the reason why no new task may remove the image, or null
+     * @param refusal the reason why the image gets no new task, or null
      */
-    record RemovalPrecheckResult(String id, @Nullable CommandException refusal) {}
+    record PrecheckResult(String id, @Nullable CommandException refusal) {}
 
-    /** The final result of an image removal. A removal that should be retried fails its future instead. */
-    enum RemovalResult {
-        REMOVED,
+    /** The final result of a task. A task that should be retried fails its future instead. */
+    enum TaskResult {
+        DONE,
         NO_IMAGE,
         CANCELED
     }
 
-    CompletableFuture<StoredRemovalTasks> stored(String pool);
+    CompletableFuture<StoredTasks> stored(String pool);
 
     /**
      * Returns the names of a pool's rbd images in all namespaces, by image id. Lists at most
@@ -63,20 +63,20 @@ public interface RbdBackend {
      */
     CompletableFuture<Map<RbdImageIoStats.ImageId, String>> names(String pool);
 
-    CompletableFuture<RemovalPrecheckResult> find(ImageSpec spec, boolean inTrash);
+    CompletableFuture<PrecheckResult> find(ImageSpec spec, ImageTask.Action action);
 
-    CompletableFuture<Void> store(ImageRemovalTask task);
+    CompletableFuture<Void> store(ImageTask task);
 
     /** Removes a task from its pool. Succeeds if the task or the pool does not exist. */
-    CompletableFuture<Void> deleteTask(ImageRemovalTask task);
+    CompletableFuture<Void> deleteTask(ImageTask task);
 
     /**
-     * Removes the rbd image that a task names, or resumes an interrupted removal. The callbacks {@code canceled} and
-     * {@code progress} are called on another thread.
+     * Does the work of a task, or resumes it after an interruption. The callbacks {@code canceled} and {@code progress}
+     * are called on another thread.
      *
      * @param progress receives the completed fraction, from 0 to 1
      */
-    CompletableFuture<RemovalResult> remove(ImageRemovalTask task, BooleanSupplier canceled, DoubleConsumer progress);
+    CompletableFuture<TaskResult> execute(ImageTask task, BooleanSupplier canceled, DoubleConsumer progress);
 
     /** An rbd image with snapshot-based mirroring enabled. */
     record MirroredImage(ImageSpec spec, String id, boolean isPrimary) {}
@@ -96,6 +96,6 @@ public interface RbdBackend {
     /** Takes a mirror snapshot. Does nothing if the image is gone, or is not primary any more. */
     CompletableFuture<Void> snapshot(MirroredImage image);
 
-    /** Cancels the image removals in flight and disconnects from the cluster. */
+    /** Cancels the tasks in flight and disconnects from the cluster. */
     void close();
 }

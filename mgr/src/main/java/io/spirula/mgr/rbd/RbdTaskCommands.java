@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of {@code ceph rbd task} that remove images, list tasks and cancel them. Source: the manager's module
+ * The commands of {@code ceph rbd task} that add, list and cancel tasks. Source: the manager's module
  * {@code rbd_support}.
  *
  * <p>Tasks that earlier managers have stored in the pools are loaded only once the module has a cephx key (see
@@ -55,15 +55,20 @@ public final class RbdTaskCommands {
 
     public void register(ManagerCommandDispatcher commands) {
         commands.delegate(
-                "rbd task add remove", client.handler((call, may) -> add(call.string("image_spec"), false, may)));
+                "rbd task add remove",
+                client.handler((call, may) -> add(call.string("image_spec"), ImageTask.Action.REMOVE, may)));
         commands.delegate(
                 "rbd task add trash remove",
-                client.handler((call, may) -> add(call.string("image_id_spec"), true, may)));
+                client.handler((call, may) -> add(call.string("image_id_spec"), ImageTask.Action.TRASH_REMOVE, may)));
+        commands.delegate(
+                "rbd task add flatten",
+                client.handler((call, may) -> add(call.string("image_spec"), ImageTask.Action.FLATTEN, may)));
         commands.delegate("rbd task list", client.handler(this::list));
         commands.delegate("rbd task cancel", client.handler(this::cancel));
     }
 
-    private CompletableFuture<CommandHandlerResult> add(String text, boolean fromTrash, Predicate<ImageSpec> allowed) {
+    private CompletableFuture<CommandHandlerResult> add(
+            String text, ImageTask.Action action, Predicate<ImageSpec> allowed) {
         ImageSpec spec = ImageSpec.parse(text, config.get(RBD_DEFAULT_POOL));
         spec.authorize(allowed);
         refuseIf(
@@ -71,7 +76,7 @@ public final class RbdTaskCommands {
                 Errno.ENOENT,
                 "[errno 2] RADOS object not found (error opening pool '" + spec.pool() + "')");
         return client.connect()
-                .thenCompose(images -> queue(images).add(spec, fromTrash))
+                .thenCompose(images -> queue(images).add(spec, action))
                 .thenApply(task -> CommandHandlerResult.output(task.line()));
     }
 
@@ -79,7 +84,7 @@ public final class RbdTaskCommands {
         String id = call.string("task_id", "");
         return visible(allowed)
                 .thenApply(tasks -> id.isEmpty()
-                        ? Json.list(tasks, QueuedRemovalTask::listed)
+                        ? Json.list(tasks, QueuedImageTask::listed)
                         : named(tasks, id).listed())
                 .thenApply(json -> CommandOutputFormats.indented(json));
     }
@@ -91,7 +96,7 @@ public final class RbdTaskCommands {
                 .thenApply(canceled -> CommandHandlerResult.text(""));
     }
 
-    private CompletableFuture<List<QueuedRemovalTask>> visible(Predicate<ImageSpec> allowed) {
+    private CompletableFuture<List<QueuedImageTask>> visible(Predicate<ImageSpec> allowed) {
         RbdTaskQueue tasks = queue();
         return tasks == null
                 ? CompletableFuture.completedFuture(List.of())
@@ -101,7 +106,7 @@ public final class RbdTaskCommands {
                                 .toList());
     }
 
-    private static QueuedRemovalTask named(List<QueuedRemovalTask> tasks, String id) {
+    private static QueuedImageTask named(List<QueuedImageTask> tasks, String id) {
         return tasks.stream()
                 .filter(q -> q.task.id().equals(id))
                 .findFirst()

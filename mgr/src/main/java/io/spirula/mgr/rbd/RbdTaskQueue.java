@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The active manager's queue of rbd image removals. Runs one task at a time per namespace, in FIFO order, and retries
- * failed ones later. A task is written to its pool before the command is answered, and stays there until the image is
- * gone. All methods run on the reactor, and the returned futures complete there. Source of the semantics:
+ * The active manager's queue of rbd tasks. Runs one task at a time per namespace, in FIFO order, and retries failed
+ * ones later. A task is written to its pool before the command is answered, and stays there until the work is done. All
+ * methods run on the reactor, and the returned futures complete there. Source of the semantics:
  * pybind/mgr/rbd_support/task.py.
  */
 final class RbdTaskQueue {
@@ -47,14 +47,14 @@ final class RbdTaskQueue {
     private final Reactor reactor;
     private final RandomGenerator random;
     private final Map<String, CompletableFuture<Void>> loads = new HashMap<>();
-    private final Map<String, QueuedRemovalTask> tasks = new LinkedHashMap<>();
+    private final Map<String, QueuedImageTask> tasks = new LinkedHashMap<>();
 
     /** The unfinished tasks by pool and namespace, oldest first. */
-    private final Map<List<String>, Set<QueuedRemovalTask>> queues = new LinkedHashMap<>();
+    private final Map<List<String>, Set<QueuedImageTask>> queues = new LinkedHashMap<>();
 
-    private final ArrayDeque<QueuedRemovalTask> completed = new ArrayDeque<>();
+    private final ArrayDeque<QueuedImageTask> completed = new ArrayDeque<>();
     private long sequence;
-    private final List<QueuedRemovalTask> busy = new ArrayList<>();
+    private final List<QueuedImageTask> busy = new ArrayList<>();
     private boolean closed;
 
     RbdTaskQueue(RbdBackend images, ProgressTracker progress, Reactor reactor, RandomGenerator random) {
@@ -80,32 +80,31 @@ final class RbdTaskQueue {
                 pool,
                 name -> onReactor(images.stored(name)).thenAccept(stored -> {
                     sequence = Math.max(sequence, stored.lastSequence());
-                    for (ImageRemovalTask task : stored.tasks()) {
-                        enqueue(new QueuedRemovalTask(task, CompletableFuture.allOf()));
+                    for (ImageTask task : stored.tasks()) {
+                        enqueue(new QueuedImageTask(task, CompletableFuture.allOf()));
                     }
                     runNext();
                 }));
     }
 
     /**
-     * Adds a task that removes an image, or returns the image's existing task. Completes when the task is stored in the
-     * pool.
+     * Adds a task for an image, or returns the image's existing task. Completes when the task is stored in the pool.
      */
-    CompletableFuture<QueuedRemovalTask> add(ImageSpec spec, boolean fromTrash) {
+    CompletableFuture<QueuedImageTask> add(ImageSpec spec, ImageTask.Action action) {
         return load(spec.pool())
-                .thenCompose(loaded -> onReactor(images.find(spec, fromTrash)))
+                .thenCompose(loaded -> onReactor(images.find(spec, action)))
                 .thenCompose(found -> {
-                    QueuedRemovalTask queued = Stream.concat(tasks.values().stream(), completed.reversed().stream())
-                            .filter(q -> !q.canceled && q.task.fromTrash() == fromTrash)
+                    QueuedImageTask queued = Stream.concat(tasks.values().stream(), completed.reversed().stream())
+                            .filter(q -> !q.canceled && q.task.action() == action)
                             .filter(q -> q.task.spec().equals(spec))
                             .filter(q -> found.id().isEmpty() || found.id().equals(q.task.imageId()))
                             .findFirst()
-                            .orElseGet(() -> create(spec, fromTrash, found));
+                            .orElseGet(() -> create(spec, action, found));
                     return queued.stored.thenApply(stored -> queued);
                 });
     }
 
-    private QueuedRemovalTask create(ImageSpec spec, boolean fromTrash, RbdBackend.RemovalPrecheckResult found) {
+    private QueuedImageTask create(ImageSpec spec, ImageTask.Action action, RbdBackend.PrecheckResult found) {
         CommandException refusal = found.refusal();
         if (refusal != null) {
             throw refusal;
@@ -115,13 +114,12 @@ final class RbdTaskQueue {
                         || inNamespace(tasks.values(), spec) >= RbdBackend.TASKS_OF_A_NAMESPACE_MAX,
                 Errno.EAGAIN,
                 "too many tasks are waiting already, try again");
-        ImageRemovalTask task =
-                new ImageRemovalTask(++sequence, Uuid.random(random).toString(), fromTrash, spec, found.id());
+        ImageTask task = new ImageTask(++sequence, Uuid.random(random).toString(), action, spec, found.id());
         refuseIf(
                 task.encode().size() > RbdBackend.TASK_BYTES_MAX,
                 Errno.ENAMETOOLONG,
                 "the name is too long for a task: use the rbd tool");
-        QueuedRemovalTask queued = new QueuedRemovalTask(task, new CompletableFuture<>());
+        QueuedImageTask queued = new QueuedImageTask(task, new CompletableFuture<>());
         enqueue(queued);
         when(images.store(task), error -> {
             if (error == null) {
@@ -137,32 +135,32 @@ final class RbdTaskQueue {
         return queued;
     }
 
-    private void enqueue(QueuedRemovalTask queued) {
+    private void enqueue(QueuedImageTask queued) {
         if (tasks.putIfAbsent(queued.task.id(), queued) == null) {
             queues.computeIfAbsent(namespaceKey(queued), _ -> new LinkedHashSet<>())
                     .add(queued);
         }
     }
 
-    private void dequeue(QueuedRemovalTask queued) {
+    private void dequeue(QueuedImageTask queued) {
         tasks.remove(queued.task.id());
         queues.computeIfPresent(
                 namespaceKey(queued), (_, queue) -> queue.remove(queued) && queue.isEmpty() ? null : queue);
     }
 
-    private static List<String> namespaceKey(QueuedRemovalTask queued) {
+    private static List<String> namespaceKey(QueuedImageTask queued) {
         return List.of(queued.task.spec().pool(), queued.task.spec().namespace());
     }
 
     /** Returns the tasks that are not finished, the oldest first. */
-    Stream<QueuedRemovalTask> all() {
+    Stream<QueuedImageTask> all() {
         return tasks.values().stream().sorted(Comparator.comparingLong(q -> q.task.sequence()));
     }
 
     /**
      * Cancels an rbd task. Completes when the task has been deleted from its pool, so that no later manager resumes it.
      */
-    CompletableFuture<Void> cancel(QueuedRemovalTask queued) {
+    CompletableFuture<Void> cancel(QueuedImageTask queued) {
         queued.canceled = true;
         end(queued, "Operation canceled");
         return queued.stored
@@ -180,11 +178,11 @@ final class RbdTaskQueue {
             return;
         }
         Instant now = reactor.clock().now();
-        List<QueuedRemovalTask> oldest = queues.values().stream()
+        List<QueuedImageTask> oldest = queues.values().stream()
                 .flatMap(queue -> queue.stream().filter(q -> q.isDue(now)).findFirst().stream())
                 .sorted(Comparator.comparingLong(q -> q.task.sequence()))
                 .toList();
-        for (QueuedRemovalTask queued : oldest) {
+        for (QueuedImageTask queued : oldest) {
             ImageSpec spec = queued.task.spec();
             if (busy.size() < RUNNING_MAX
                     && inNamespace(busy, spec) == 0
@@ -194,19 +192,19 @@ final class RbdTaskQueue {
         }
     }
 
-    private static Stream<ImageSpec> inPool(Collection<QueuedRemovalTask> some, ImageSpec spec) {
+    private static Stream<ImageSpec> inPool(Collection<QueuedImageTask> some, ImageSpec spec) {
         return some.stream()
                 .map(q -> q.task.spec())
                 .filter(other -> other.pool().equals(spec.pool()));
     }
 
-    private static long inNamespace(Collection<QueuedRemovalTask> some, ImageSpec spec) {
+    private static long inNamespace(Collection<QueuedImageTask> some, ImageSpec spec) {
         return inPool(some, spec)
                 .filter(other -> other.namespace().equals(spec.namespace()))
                 .count();
     }
 
-    private void run(QueuedRemovalTask queued) {
+    private void run(QueuedImageTask queued) {
         busy.add(queued);
         if (queued.ended) {
             forget(queued);
@@ -214,16 +212,16 @@ final class RbdTaskQueue {
         }
         queued.running = true;
         queued.progress = 0;
-        CompletableFuture<RbdBackend.RemovalResult> removal =
-                images.remove(queued.task, () -> queued.canceled, done -> reactor.execute(() -> report(queued, done)));
-        when(removal, error -> {
+        CompletableFuture<RbdBackend.TaskResult> work =
+                images.execute(queued.task, () -> queued.canceled, done -> reactor.execute(() -> report(queued, done)));
+        when(work, error -> {
             queued.running = false;
             if (error != null && !queued.ended) {
                 progress.withdraw(queued.task.id());
                 retryLater(queued, error);
                 return;
             }
-            if (error == null && removal.join() == RbdBackend.RemovalResult.REMOVED && !queued.ended) {
+            if (error == null && work.join() == RbdBackend.TaskResult.DONE && !queued.ended) {
                 end(queued, null);
                 completed.add(queued);
                 if (completed.size() > COMPLETED_KEPT) {
@@ -235,7 +233,7 @@ final class RbdTaskQueue {
         });
     }
 
-    private void report(QueuedRemovalTask queued, double done) {
+    private void report(QueuedImageTask queued, double done) {
         if (!closed && !queued.ended) {
             queued.progress = done;
             progress.report(queued.task.id(), queued.task.message(), queued.task.refs(), done);
@@ -248,7 +246,7 @@ final class RbdTaskQueue {
      *
      * @param failure the reason why the task has failed, or null
      */
-    private void end(QueuedRemovalTask queued, @Nullable String failure) {
+    private void end(QueuedImageTask queued, @Nullable String failure) {
         if (!queued.ended) {
             report(queued, queued.progress);
             progress.finish(queued.task.id(), failure);
@@ -256,7 +254,7 @@ final class RbdTaskQueue {
         }
     }
 
-    private void forget(QueuedRemovalTask queued) {
+    private void forget(QueuedImageTask queued) {
         when(images.deleteTask(queued.task), error -> {
             if (error != null) {
                 retryLater(queued, error);
@@ -268,7 +266,7 @@ final class RbdTaskQueue {
         });
     }
 
-    private void retryLater(QueuedRemovalTask queued, Throwable error) {
+    private void retryLater(QueuedImageTask queued, Throwable error) {
         String why = CommandInvocation.shown(refusal(error).text());
         LOG.info("{}: {}", queued.task.message(), why);
         queued.retryLater(why, reactor.clock().now());

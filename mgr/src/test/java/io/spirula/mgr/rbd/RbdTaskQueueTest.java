@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 class RbdTaskQueueTest {
     @Test
     void aRemovalWithoutAnEndHoldsUpItsOwnNamespaceOnly() {
-        List<ImageRemovalTask> tasks = List.of(task(1, "a"), task(2, "a"), task(3, "b"));
+        List<ImageTask> tasks = List.of(task(1, "a"), task(2, "a"), task(3, "b"));
         List<Object> started = new ArrayList<>();
         RbdBackend images = (RbdBackend) Proxy.newProxyInstance(
                 RbdBackend.class.getClassLoader(), new Class<?>[] {RbdBackend.class}, (self, method, arguments) -> {
                     if (method.getName().equals("stored")) {
-                        return CompletableFuture.completedFuture(new RbdBackend.StoredRemovalTasks(tasks, 3));
+                        return CompletableFuture.completedFuture(new RbdBackend.StoredTasks(tasks, 3));
                     }
                     started.add(arguments[0]);
                     return new CompletableFuture<>();
@@ -33,7 +33,8 @@ class RbdTaskQueueTest {
         assertThat(started).containsExactly(tasks.get(0), tasks.get(2));
     }
 
-    private static ImageRemovalTask task(int number, String namespace) {
-        return new ImageRemovalTask(number, "t" + number, false, new ImageSpec("p", namespace, "i" + number), "id");
+    private static ImageTask task(int number, String namespace) {
+        return new ImageTask(
+                number, "t" + number, ImageTask.Action.REMOVE, new ImageSpec("p", namespace, "i" + number), "id");
     }
 }

@@ -8,7 +8,7 @@ import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
-import io.spirula.mgr.client.RadosCalls;
+import io.spirula.librados.internal.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
 import io.spirula.tools.cli.BestEffortClusterClient;

@@ -2,8 +2,11 @@ package io.spirula.tools.cli;
 
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.HelpCommand;
@@ -30,10 +33,26 @@ public final class PicocliProgram {
      */
     public static int run(
             Object program, List<String> args, PrintStream out, PrintStream err, IExecutionExceptionHandler failures) {
+        return run(program, args, out, err, failures, OptionalInt::empty);
+    }
+
+    /**
+     * Runs the subcommand that the arguments name, or else another program.
+     *
+     * @param fallback is called for an unknown subcommand or option; returns the exit code if it has run the command
+     */
+    public static int run(
+            Object program,
+            List<String> args,
+            PrintStream out,
+            PrintStream err,
+            IExecutionExceptionHandler failures,
+            Supplier<OptionalInt> fallback) {
         CommandLine parser = parser(program)
                 .setOut(new PrintWriter(out, true, out.charset()))
                 .setErr(new PrintWriter(err, true, err.charset()))
-                .setParameterExceptionHandler((e, _) -> refuse(e))
+                .setParameterExceptionHandler((e, _) ->
+                        e instanceof UnmatchedArgumentException ? fallback.get().orElseGet(() -> refuse(e)) : refuse(e))
                 .setExecutionExceptionHandler(failures);
         if (ShellCompletion.answer(args, out, request -> complete(parser, request))) {
             return 0;
@@ -49,9 +68,7 @@ public final class PicocliProgram {
     public static CommandLine parser(Object program) {
         CommandLine parser = new CommandLine(program);
         addStandardOptions(parser);
-        for (CommandLine subcommand : parser.getSubcommands().values()) {
-            addStandardOptions(subcommand).usageMessage().footerHeading("%nExample:%n  ");
-        }
+
         return parser.addSubcommand(new HelpCommand())
                 .setUsageHelpWidth(HELP_COLUMNS)
                 .setOverwrittenOptionsAllowed(true)
@@ -59,10 +76,15 @@ public final class PicocliProgram {
     }
 
     /**
-     * Adds {@code --help} and {@code --version} to a command. Does not use picocli's {@code mixinStandardHelpOptions}:
-     * on a subcommand that has already been built from a method, it would shift the method's parameters.
+     * Adds {@code --help} and {@code --version} to a command and all below it. Does not use picocli's
+     * {@code mixinStandardHelpOptions}: on a subcommand that has already been built from a method, it would shift the
+     * method's parameters.
      */
     private static CommandSpec addStandardOptions(CommandLine command) {
+        for (CommandLine subcommand :
+                new LinkedHashSet<>(command.getSubcommands().values())) {
+            addStandardOptions(subcommand).usageMessage().footerHeading("%nExample:%n  ");
+        }
         return command.getCommandSpec()
                 .addOption(OptionSpec.builder("-h", "--help")
                         .usageHelp(true)
@@ -76,9 +98,11 @@ public final class PicocliProgram {
     }
 
     private static Stream<String> complete(CommandLine parser, ShellCompletion request) {
-        String first = request.before().isEmpty() ? "" : request.before().getFirst();
-        CommandSpec command =
-                parser.getSubcommands().getOrDefault(first, parser).getCommandSpec();
+        CommandLine named = parser;
+        for (String word : request.before()) {
+            named = named.getSubcommands().getOrDefault(word, named);
+        }
+        CommandSpec command = named.getCommandSpec();
         OptionSpec option = command.optionsMap().get(request.previous());
         if (option != null && option.arity().min() > 0) {
             return ShellCompletion.choicesIn(option.paramLabel());

@@ -8,7 +8,7 @@ import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.RadosException;
-import io.spirula.mgr.client.RadosCalls;
+import io.spirula.librados.internal.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.io.PrintStream;
 import java.util.Random;

@@ -2,9 +2,9 @@ package io.spirula.tools.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.ObjectStat;
+import io.spirula.librados.internal.RadosCalls;
 import io.spirula.librados.striper.StripeLayout;
 import io.spirula.librados.striper.StripedObject;
-import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.util.List;
 import java.util.Map;

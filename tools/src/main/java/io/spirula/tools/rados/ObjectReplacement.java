@@ -12,7 +12,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
-import io.spirula.mgr.client.RadosCalls;
+import io.spirula.librados.internal.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.InputStream;

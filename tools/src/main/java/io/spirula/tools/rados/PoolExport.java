@@ -10,7 +10,7 @@ import io.spirula.librados.ListedObject;
 import io.spirula.librados.OperationResult;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
-import io.spirula.mgr.client.RadosCalls;
+import io.spirula.librados.internal.RadosCalls;
 import io.spirula.tools.AtomicFile;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;

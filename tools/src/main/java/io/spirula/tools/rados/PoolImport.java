@@ -11,7 +11,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WriteOperation;
-import io.spirula.mgr.client.RadosCalls;
+import io.spirula.librados.internal.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.io.BufferedInputStream;
 import java.io.IOException;

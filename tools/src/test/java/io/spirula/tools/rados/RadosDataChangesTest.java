@@ -9,7 +9,7 @@ import io.spirula.common.maps.pool.PoolSnap;
 import io.spirula.common.types.ObjectId;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.mgr.client.RadosCalls;
+import io.spirula.librados.internal.RadosCalls;
 import io.spirula.testing.InProcessCluster;
 import io.spirula.tools.CommandOutcome;
 import io.spirula.tools.ObjectContents;

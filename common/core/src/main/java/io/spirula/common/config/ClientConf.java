@@ -52,6 +52,20 @@ public final class ClientConf {
             .min("0")
             .flags("runtime")
             .about("seconds for which a client waits for an OSD; the Java client takes 300 for 0");
+    public static final Setting<String> RBD_DEFAULT_DATA_POOL = ALL.text("rbd_default_data_pool", "")
+            .services("rbd")
+            .effect(LIVE)
+            .about("pool for the data of new images, if it is not their own");
+    public static final Setting<String> RBD_DEFAULT_FEATURES = ALL.text(
+                    "rbd_default_features", "layering,exclusive-lock,object-map,fast-diff,deep-flatten")
+            .services("rbd")
+            .flags("runtime")
+            .effect(LIVE)
+            .about("features of new images, as names or as the sum of their bits");
+    public static final Setting<Long> RBD_DEFAULT_ORDER = ALL.integer("rbd_default_order", UINT, 22)
+            .services("rbd")
+            .effect(LIVE)
+            .about("binary logarithm of the object size of new images");
     public static final Setting<String> RBD_DEFAULT_POOL = ALL.text("rbd_default_pool", "rbd")
             .services("rbd")
             .effect(LIVE)
@@ -67,6 +81,12 @@ public final class ClientConf {
             .services("rbd")
             .effect(LIVE)
             .about("move an image to the trash instead of removing it");
+    public static final Setting<Long> RBD_MOVE_TO_TRASH_ON_REMOVE_EXPIRE_SECONDS = ALL.integer(
+                    "rbd_move_to_trash_on_remove_expire_seconds", UINT, 0)
+            .level("basic")
+            .services("rbd")
+            .effect(LIVE)
+            .about("seconds for which an image that was moved to the trash instead of being removed is kept");
 
     private ClientConf() {}
 }

@@ -9,10 +9,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Builds the sample project as its users do: with Maven and Spirula's artifacts in a local repository. */
+/** Builds the sample projects as their users do: with Maven and Spirula's artifacts in a local repository. */
 class SampleTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String VERSION = "0.1.0-SNAPSHOT";
@@ -20,8 +21,9 @@ class SampleTest {
     @TempDir
     Path temp;
 
-    @Test
-    void theNotesCompileAndTheirTestPasses() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"notes", "backup"})
+    void aSampleCompilesAndItsTestPasses(String sample) throws Exception {
         Path repository = repository();
         Path log = temp.resolve("log");
         ProcessBuilder maven = new ProcessBuilder(
@@ -31,7 +33,7 @@ class SampleTest {
                         "-o",
                         "-Dmaven.repo.local=" + repository,
                         "-f",
-                        ROOT.resolve("samples/notes").toString(),
+                        ROOT.resolve("samples/" + sample).toString(),
                         "test")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
@@ -63,6 +65,7 @@ class SampleTest {
                 "common/core",
                 "common/server",
                 "librados",
+                "rbd",
                 "mgr",
                 "mon",
                 "mds",

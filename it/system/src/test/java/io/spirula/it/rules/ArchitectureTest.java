@@ -45,6 +45,7 @@ class ArchitectureTest {
                     "io.spirula.osd..",
                     "io.spirula.mds..",
                     "io.spirula.librados..",
+                    "io.spirula.rbd..",
                     "io.spirula.rgw..")
             .and(not(resideInAnyPackage(
                     "io.spirula.common.msgr.netty..",
@@ -74,7 +75,8 @@ class ArchitectureTest {
         "crush,   'common,librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
         "erasure, 'common,librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,crush'",
         "common,  'librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
-        "librados,'mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
+        "librados,'rbd,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
+        "rbd,     'mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
         "mon,     'librados,mgr,osd,rgw,mds,tools,testing,simulator,it'",
         "mgr,     'mon,osd,rgw,mds,tools,testing,simulator,it'",
         "osd,     'librados,mon,mgr,rgw,mds,tools,testing,simulator,it'",

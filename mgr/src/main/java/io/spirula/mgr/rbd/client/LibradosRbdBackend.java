@@ -18,11 +18,22 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.WriteOperation;
+import io.spirula.librados.internal.RadosCalls;
 import io.spirula.mgr.client.ClientRuntime;
-import io.spirula.mgr.client.RadosCalls;
-import io.spirula.mgr.rbd.ImageRemovalTask;
 import io.spirula.mgr.rbd.ImageSpec;
+import io.spirula.mgr.rbd.ImageTask;
 import io.spirula.mgr.rbd.RbdBackend;
+import io.spirula.rbd.internal.ImageHeader;
+import io.spirula.rbd.internal.ImageOperations;
+import io.spirula.rbd.internal.ImageRemoval;
+import io.spirula.rbd.internal.ImageView;
+import io.spirula.rbd.internal.MirrorSnapshotCreator;
+import io.spirula.rbd.internal.NamespaceMirrorSettings;
+import io.spirula.rbd.internal.OpenImage;
+import io.spirula.rbd.internal.QueryLimit;
+import io.spirula.rbd.internal.RbdPoolNamespace;
+import io.spirula.rbd.internal.TrashEntry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +62,7 @@ public final class LibradosRbdBackend implements RbdBackend {
     private static final Logger LOG = LoggerFactory.getLogger(LibradosRbdBackend.class);
     private static final Bytes TASKS = Bytes.of("rbd_task");
     private static final int IMAGES_A_PAGE = 1024;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * The maximum combined length of an rbd image's name, id and namespace in Prometheus labels. Clients can choose
@@ -94,9 +106,9 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     @Override
-    public CompletableFuture<StoredRemovalTasks> stored(String pool) {
+    public CompletableFuture<StoredTasks> stored(String pool) {
         return call(client -> {
-            List<ImageRemovalTask> tasks = new ArrayList<>();
+            List<ImageTask> tasks = new ArrayList<>();
             AtomicLong last = new AtomicLong();
             AtomicInteger read = new AtomicInteger();
             Map<String, String> incomplete = readEach(namespaces(open(client, pool, "")), namespace -> {
@@ -107,8 +119,8 @@ public final class LibradosRbdBackend implements RbdBackend {
                     read.incrementAndGet();
                     String key = entry.getKey().utf8();
                     last.accumulateAndGet(key.matches("0[0-9A-F]{15}") ? Long.parseLong(key, 16) : 0, Math::max);
-                    ImageRemovalTask task =
-                            entry.getValue().size() > TASK_BYTES_MAX ? null : ImageRemovalTask.decode(entry.getValue());
+                    ImageTask task =
+                            entry.getValue().size() > TASK_BYTES_MAX ? null : ImageTask.decode(entry.getValue());
                     // A client that may write here must not get images elsewhere removed.
                     if (task != null
                             && task.key().equals(entry.getKey())
@@ -120,12 +132,12 @@ public final class LibradosRbdBackend implements RbdBackend {
             });
             int ignored = read.get() - tasks.size();
             if (ignored > 0) {
-                LOG.warn("ignoring {} tasks in pool {}: they remove no image of their namespace", ignored, pool);
+                LOG.warn("ignoring {} tasks in pool {}: they name no image of their namespace", ignored, pool);
             }
             if (!incomplete.isEmpty()) {
                 LOG.warn("cannot read all tasks of {} namespaces in pool {}", incomplete.size(), pool);
             }
-            return new StoredRemovalTasks(tasks, last.get());
+            return new StoredTasks(tasks, last.get());
         });
     }
 
@@ -203,29 +215,34 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     @Override
-    public CompletableFuture<RemovalPrecheckResult> find(ImageSpec spec, boolean inTrash) {
+    public CompletableFuture<PrecheckResult> find(ImageSpec spec, ImageTask.Action action) {
         return call(client -> {
             RbdPoolNamespace pool = open(client, spec.pool(), spec.namespace());
-            return inTrash ? findTrashed(new RbdImage(pool, spec.image())) : findNamed(pool, spec);
+            return action == ImageTask.Action.TRASH_REMOVE
+                    ? findTrashed(new ImageHeader(pool, spec.image()))
+                    : findNamed(pool, spec, action);
         });
     }
 
-    private static RemovalPrecheckResult findTrashed(RbdImage image) {
+    private static PrecheckResult findTrashed(ImageHeader image) {
         if (TrashEntry.of(image) == null) {
-            return new RemovalPrecheckResult("", asPython(Errno.ENOENT, "error retrieving image from trash"));
+            return new PrecheckResult("", asPython(Errno.ENOENT, "error retrieving image from trash"));
         }
-        return new RemovalPrecheckResult(image.id(), image.isMirrored() ? unsupported("mirrored images") : null);
+        return new PrecheckResult(image.id(), image.isMirrored() ? unsupported("mirrored images") : null);
     }
 
-    private RemovalPrecheckResult findNamed(RbdPoolNamespace pool, ImageSpec spec) {
-        RbdImage image = new RbdImage(pool, pool.lookUp(RbdPoolNamespace.DIRECTORY, "dir_get_id", spec.image()));
+    private static PrecheckResult findNamed(RbdPoolNamespace pool, ImageSpec spec, ImageTask.Action action) {
+        ImageHeader image = new ImageHeader(pool, pool.lookUp(RbdPoolNamespace.DIRECTORY, "dir_get_id", spec.image()));
         if (image.id().isEmpty()) {
             boolean isOld = image.hasObject(spec.image() + ".rbd");
-            return new RemovalPrecheckResult(
+            return new PrecheckResult(
                     "",
                     isOld
                             ? unsupported("images of format 1")
                             : asPython(Errno.ENOENT, "Image " + spec + " does not exist"));
+        }
+        if (action == ImageTask.Action.FLATTEN) {
+            return new PrecheckResult(image.id(), flattenRefusal(image, spec));
         }
         CommandException refusal = null;
         List<Long> snapshots = RadosCalls.orNull(image::snapshotIds);
@@ -233,15 +250,25 @@ public final class LibradosRbdBackend implements RbdBackend {
             refusal = unsupported("mirrored images");
         } else if (snapshots != null && !snapshots.isEmpty()) {
             refusal = asPython(Errno.EBUSY, "Image " + spec + " has snapshots");
-        } else if (movesToTrash(open(pool.rados(), spec.pool(), ""))) {
+        } else if (pool.movesToTrashOnRemove()) {
             refusal = unsupported("pools with " + RBD_MOVE_TO_TRASH_ON_REMOVE.name());
         }
-        return new RemovalPrecheckResult(image.id(), refusal);
+        return new PrecheckResult(image.id(), refusal);
     }
 
-    private boolean movesToTrash(RbdPoolNamespace pool) {
-        String ofPool = pool.lookUp("rbd_info", "metadata_get", "conf_" + RBD_MOVE_TO_TRASH_ON_REMOVE.name());
-        return ofPool.isEmpty() ? config.get(RBD_MOVE_TO_TRASH_ON_REMOVE) : !ofPool.matches("(?i)false|0");
+    private static @Nullable CommandException flattenRefusal(ImageHeader image, ImageSpec spec) {
+        if (!image.usesParent(ImageHeader.HEAD)) {
+            return asPython(Errno.ENOENT, "Image " + spec + " does not have a parent");
+        }
+        try {
+            ImageView.load(image, ImageHeader.HEAD).checkWritable();
+            return null;
+        } catch (RadosException e) {
+            if (e.is(Errno.EOPNOTSUPP)) {
+                return unsupported("this kind (" + CommandInvocation.shown(e.detail()) + ")");
+            }
+            throw e;
+        }
     }
 
     /** Returns an EOPNOTSUPP error with the message that makes ceph-csi fall back to removing the image itself. */
@@ -265,39 +292,63 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     @Override
-    public CompletableFuture<Void> store(ImageRemovalTask task) {
+    public CompletableFuture<Void> store(ImageTask task) {
         return run(client -> open(client, task).io().setOmap(TASKS, Map.of(task.key(), task.encode())));
     }
 
     @Override
-    public CompletableFuture<Void> deleteTask(ImageRemovalTask task) {
+    public CompletableFuture<Void> deleteTask(ImageTask task) {
         WriteOperation removal = new WriteOperation().removeOmap(List.of(task.key()));
         return run(client -> RadosCalls.ifExists(() -> open(client, task).io().operate(TASKS, removal)));
     }
 
     @Override
-    public CompletableFuture<RemovalResult> remove(
-            ImageRemovalTask task, BooleanSupplier canceled, DoubleConsumer progress) {
+    public CompletableFuture<TaskResult> execute(ImageTask task, BooleanSupplier canceled, DoubleConsumer progress) {
         return call(client -> {
             RbdPoolNamespace pool = RadosCalls.orNull(() -> open(client, task));
             if (pool == null) {
-                return RemovalResult.NO_IMAGE;
+                return TaskResult.NO_IMAGE;
             }
-            RbdImage image = new RbdImage(pool, task.imageId());
+            ImageHeader image = new ImageHeader(pool, task.imageId());
             ImageRemoval removal = new ImageRemoval(clock, () -> closed || canceled.getAsBoolean());
             try {
-                boolean found = task.fromTrash()
-                        ? removal.removeTrashed(image, progress)
-                        : removal.removeNamed(image, task.spec().image(), progress);
-                return found ? RemovalResult.REMOVED : RemovalResult.NO_IMAGE;
+                boolean found = switch (task.action()) {
+                    case REMOVE -> removal.removeNamed(image, task.spec().image(), progress);
+                    case TRASH_REMOVE -> removal.removeTrashed(image, progress);
+                    case FLATTEN -> flatten(image, canceled, progress);
+                };
+                return found ? TaskResult.DONE : TaskResult.NO_IMAGE;
             } catch (CancellationException e) {
-                return RemovalResult.CANCELED;
-            } catch (CommandException why) {
-                String what = task.fromTrash() ? "error deleting image from trash" : "error removing image";
+                return TaskResult.CANCELED;
+            } catch (RadosException why) {
+                if (why.is(Errno.ESHUTDOWN)) {
+                    throw why;
+                }
+                String what = switch (task.action()) {
+                    case REMOVE -> "error removing image";
+                    case TRASH_REMOVE -> "error deleting image from trash";
+                    case FLATTEN -> "error flattening " + task.spec().image();
+                };
                 throw new CommandException(
-                        why.errno(), asPython(why.errno(), what).text() + ": " + why.text());
+                        why.errno(), asPython(why.errno(), what).text() + ": " + why.detail());
             }
         });
+    }
+
+    /** Flattens an image. Returns false if it does not exist. */
+    private boolean flatten(ImageHeader image, BooleanSupplier canceled, DoubleConsumer progress) {
+        if (!image.exists()) {
+            return false;
+        }
+        try (OpenImage open = OpenImage.forWriting(image)) {
+            new ImageOperations(open).flatten(done -> {
+                if (closed || canceled.getAsBoolean()) {
+                    throw new CancellationException();
+                }
+                progress.accept(done);
+            });
+        }
+        return true;
     }
 
     @Override
@@ -315,8 +366,9 @@ public final class LibradosRbdBackend implements RbdBackend {
                     if (id.length() > MAX_LABELS_LENGTH || mirroring.globalId(id) == null) {
                         continue;
                     }
-                    String name = new RbdImage(here, id).name();
-                    Boolean isNonPrimary = RadosCalls.orNull(() -> new RbdImage(here, id).has(RbdImage.NON_PRIMARY));
+                    String name = new ImageHeader(here, id).name();
+                    Boolean isNonPrimary =
+                            RadosCalls.orNull(() -> new ImageHeader(here, id).has(ImageHeader.NON_PRIMARY));
                     if (isNonPrimary != null && !name.isEmpty() && id.length() + name.length() <= MAX_LABELS_LENGTH) {
                         all.add(new MirroredImage(new ImageSpec(pool, namespace, name), id, !isNonPrimary));
                     }
@@ -364,7 +416,7 @@ public final class LibradosRbdBackend implements RbdBackend {
             RbdPoolNamespace top = open(client, mirrored.spec().pool(), "");
             RbdPoolNamespace pool =
                     open(client, mirrored.spec().pool(), mirrored.spec().namespace());
-            RbdImage image = new RbdImage(pool, mirrored.id());
+            ImageHeader image = new ImageHeader(pool, mirrored.id());
             String globalId = new NamespaceMirrorSettings(pool).globalId(image.id());
             if (globalId != null && image.exists()) {
                 String option = "conf_" + RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS.name();
@@ -385,13 +437,13 @@ public final class LibradosRbdBackend implements RbdBackend {
         });
     }
 
-    private RbdPoolNamespace open(Rados client, ImageRemovalTask task) {
+    private RbdPoolNamespace open(Rados client, ImageTask task) {
         return open(client, task.spec().pool(), task.spec().namespace());
     }
 
     private RbdPoolNamespace open(Rados client, String pool, String namespace) {
-        IoCtx io = RbdPoolNamespace.within(client.ioCtx(pool), Bytes.of(namespace));
-        return new RbdPoolNamespace(client, io, queries.computeIfAbsent(io.poolId(), _ -> new QueryLimit()), runtime);
+        IoCtx io = client.ioCtx(pool).withNamespace(namespace).withTimeout(TIMEOUT);
+        return new RbdPoolNamespace(io, queries.computeIfAbsent(io.poolId(), _ -> new QueryLimit()), true);
     }
 
     private CompletableFuture<Void> run(Consumer<Rados> work) {

@@ -54,6 +54,11 @@ class RbdTasksTest {
     }
 
     @Test
+    void aTaskFlattensACloneThatIsInUse() {
+        step("flatten");
+    }
+
+    @Test
     void anImageThatMustStayIsLeftIntact() {
         step("refuse");
     }

@@ -1,0 +1,269 @@
+package io.spirula.rbd.internal;
+
+import static io.spirula.rbd.internal.ImageHeader.HEAD;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.WriteOperation;
+import io.spirula.librados.internal.RadosCalls;
+import io.spirula.rbd.internal.ImageLayout.ObjectExtent;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.DoubleConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the data objects of an image together with its object maps. It is valid while the client owns the exclusive
+ * lock and the header stays the same. Writes and copy-ups may run concurrently; the other methods remove objects, and
+ * must run alone. Ceph: librbd's io/ObjectRequest.cc, io/CopyupRequest.cc and operation/TrimRequest.cc.
+ */
+final class ImageWriter {
+    final ImageView view;
+
+    private final ImageLayout layout;
+    private final UnansweredWrites unanswered;
+    private final @Nullable ObjectMap map;
+
+    ImageWriter(ImageView view, UnansweredWrites unanswered) {
+        this.view = view;
+        this.unanswered = unanswered;
+        layout = view.layout();
+        if (view.hasValidObjectMap()) {
+            ObjectMap.lock(view.header());
+        }
+        map = view.loadObjectMap();
+        if (map == null && view.hasValidObjectMap()) {
+            view.header().invalidateObjectMap(HEAD);
+            new ImageWatcherNotifier(view.header()).headerChanged();
+        }
+    }
+
+    boolean hasObjectMap() {
+        return map != null;
+    }
+
+    /** Fails with EINVAL unless a range lies within the image. */
+    void checkRange(long offset, long length) {
+        if (offset > view.sizeBytes() - length) {
+            throw RadosException.of(
+                    Errno.EINVAL,
+                    length + " bytes at offset " + offset + " exceed the image's size of " + view.sizeBytes()
+                            + " bytes");
+        }
+    }
+
+    /** Writes a buffer's remaining bytes, without changing its position. */
+    void write(long offset, ByteBuffer source) {
+        forEachExtent(offset, source.remaining(), extent -> {
+            byte[] data = new byte[extent.length()];
+            layout.forEachPart(
+                    extent,
+                    (at, from, length) -> source.get(source.position() + (int) (at - offset), data, from, length));
+            boolean isWhole = extent.length() == layout.objectSize();
+            return change(
+                    extent.object(),
+                    isWhole,
+                    op -> isWhole ? op.writeFull(Bytes.wrap(data)) : op.write(extent.offset(), Bytes.wrap(data)));
+        });
+    }
+
+    /** Replaces a range by zeros, and frees its space. */
+    void discard(long offset, long length) {
+        forEachExtent(offset, length, this::discard);
+    }
+
+    private CompletableFuture<Void> discard(ObjectExtent extent) {
+        long object = extent.object();
+        boolean isTail = extent.offset() + extent.length() == layout.bytesBefore(object, view.sizeBytes());
+        boolean isWhole = isTail && extent.offset() == 0;
+        // Zeroing does not create an object, and may not count as a change. The object map expects both.
+        UnaryOperator<WriteOperation> steps = op -> isTail
+                ? op.create(false).truncate(extent.offset())
+                : op.create(false).zero(extent.offset(), extent.length());
+        if (inherits(object)) {
+            return change(object, isWhole, steps); // Without an object, the parent's data would reappear.
+        }
+        if (isWhole || !mayExist(object)) {
+            return remove(object);
+        }
+        return RadosCalls.ifAbsent(
+                change(object, false, op -> steps.apply(op.assertExists())), CompletableFuture::allOf);
+    }
+
+    /** Removes the data beyond a smaller size. */
+    void trim(long sizeBytes, DoubleConsumer progress) {
+        long first = layout.file().firstObjectAt(sizeBytes);
+        forEachExtent(sizeBytes, view.sizeBytes() - sizeBytes, extent -> {
+            long object = extent.object();
+            progress.accept((double) (object - first) / (view.objectCount() - first));
+            if (extent.offset() > 0) {
+                return discard(extent);
+            }
+            // A later flatten would not copy this range, which the snapshots still inherit.
+            return hasSnapshots() && inherits(object)
+                    ? copyUpIfAbsent(object).thenCompose(done -> remove(object))
+                    : remove(object);
+        });
+    }
+
+    /** Copies the parent's data into the missing ones of some objects. */
+    void flatten(long firstObject, long endObject) {
+        // The manager runs many tasks at once, so each gets a quarter of the memory.
+        long cost = (view.header().pool().isManager() ? 4L : 1L) * view.requestBytes();
+        try (RequestWindow copies = new RequestWindow(view.data(), cost)) {
+            LongStream.range(firstObject, endObject)
+                    .filter(this::inherits)
+                    .forEach(object -> copies.add(() -> copyUpIfAbsent(object)));
+        }
+    }
+
+    /** Gives all objects the data that they have in a snapshot of the same size. */
+    void rollBack(ImageView snapshot, DoubleConsumer progress) {
+        ObjectMap old = snapshot.loadObjectMap();
+        forEachExtent(0, view.sizeBytes(), extent -> {
+            long object = extent.object();
+            progress.accept((double) object / view.objectCount());
+            if (old != null && !old.mayExist(object)) {
+                return remove(object);
+            }
+            return view.versions(object).thenCompose(versions -> {
+                int wanted = versions.at(snapshot.snapshot());
+                if (wanted == versions.at(HEAD)) {
+                    return CompletableFuture.allOf();
+                }
+                return wanted == ObjectVersions.ABSENT
+                        ? remove(object)
+                        : mark(object, ObjectMap.EXISTS)
+                                .thenCompose(
+                                        marked -> send(object, new WriteOperation().rollback(snapshot.snapshot())));
+            });
+        });
+    }
+
+    private void forEachExtent(long offset, long length, Function<ObjectExtent, CompletableFuture<Void>> change) {
+        checkRange(offset, length);
+        try (RequestWindow changes = new RequestWindow(view.data(), view.requestBytes())) {
+            layout.forEachExtent(offset, length, extent -> changes.add(() -> change.apply(extent)));
+        } catch (RadosException e) {
+            throw RadosInternals.afterWrites(e);
+        }
+    }
+
+    /**
+     * Changes an object. A clone's missing object first gets the parent's data.
+     *
+     * @param isWhole whether the steps replace all data, so that only snapshots need that of the parent
+     */
+    private CompletableFuture<Void> change(long object, boolean isWhole, UnaryOperator<WriteOperation> steps) {
+        Supplier<CompletableFuture<Void>> write = () -> send(object, steps.apply(new WriteOperation()));
+        boolean mayExist = mayExist(object);
+        return mark(object, ObjectMap.EXISTS).thenCompose(marked -> {
+            if (!inherits(object) || (isWhole && !hasSnapshots())) {
+                return write.get();
+            }
+            Supplier<CompletableFuture<Void>> first = () -> copyUp(object).thenCompose(copied -> write.get());
+            return mayExist
+                    ? RadosCalls.ifAbsent(send(object, steps.apply(new WriteOperation().assertExists())), first)
+                    : first.get();
+        });
+    }
+
+    private CompletableFuture<Void> copyUpIfAbsent(long object) {
+        return mayExist(object)
+                ? RadosCalls.ifAbsent(
+                        CompletableFuture.allOf(view.objects().stat(view.objectName(object))), () -> copyUp(object))
+                : copyUp(object);
+    }
+
+    /**
+     * Creates an object with the parent's data, unless it exists by then or that data is all zeros. The write has an
+     * empty snap context, so that the object also appears in all snapshots.
+     */
+    private CompletableFuture<Void> copyUp(long object) {
+        return view.readParent(view.inherited(new ObjectExtent(object, 0, layout.objectSize())))
+                .thenCompose(data -> {
+                    int end = data.size();
+                    while (end > 0 && data.get(end - 1) == 0) {
+                        end--;
+                    }
+                    if (end == 0) {
+                        return CompletableFuture.allOf();
+                    }
+                    WriteOperation operation = new WriteOperation();
+                    operation.exec("rbd", "copyup", data.slice(0, end));
+                    AsyncIoCtx io = RadosInternals.onReactor(view.data().withSnapContext(SnapContext.EMPTY));
+                    return markEverywhere(object)
+                            .thenCompose(marked -> unanswered.send(io, view.objectName(object), operation));
+                });
+    }
+
+    /** Marks an object as new in the oldest object map, and as unchanged in all later ones that lack it. */
+    private CompletableFuture<Void> markEverywhere(long object) {
+        CompletableFuture<Void> marked = CompletableFuture.allOf();
+        if (!view.has(ImageHeader.OBJECT_MAP)) {
+            return marked;
+        }
+        int unchanged = view.has(ImageHeader.FAST_DIFF) ? ObjectMap.EXISTS_CLEAN : ObjectMap.EXISTS;
+        List<Long> snapshots = view.snapContext().snaps();
+        for (long snapshot : snapshots) {
+            int state = snapshot == snapshots.getLast() ? ObjectMap.EXISTS : unchanged;
+            marked = marked.thenCompose(earlier -> markInSnapshot(snapshot, object, state));
+        }
+        ObjectMap head = map;
+        return head == null
+                ? marked
+                : marked.thenCompose(earlier ->
+                        head.update(object, ObjectMap.NONEXISTENT, hasSnapshots() ? unchanged : ObjectMap.EXISTS));
+    }
+
+    /**
+     * Marks an object in a snapshot's map, unless the map is missing, damaged or too short. No client uses such a map.
+     */
+    private CompletableFuture<Void> markInSnapshot(long snapshot, long object, int state) {
+        CompletableFuture<Void> update = ObjectMap.store(view.header(), snapshot, object, ObjectMap.NONEXISTENT, state);
+        return update.exceptionallyCompose(
+                error -> switch (RadosException.of(error).errno()) {
+                    case Errno.ENOENT, Errno.EINVAL, Errno.ERANGE -> CompletableFuture.allOf();
+                    default -> update;
+                });
+    }
+
+    private CompletableFuture<Void> remove(long object) {
+        if (!mayExist(object)) {
+            return CompletableFuture.allOf();
+        }
+        return mark(object, ObjectMap.PENDING)
+                .thenCompose(marked ->
+                        RadosCalls.ifAbsent(send(object, new WriteOperation().remove()), CompletableFuture::allOf))
+                .thenCompose(removed -> mark(object, ObjectMap.NONEXISTENT));
+    }
+
+    private CompletableFuture<Void> send(long object, WriteOperation operation) {
+        return unanswered.send(view.objects(), view.objectName(object), operation);
+    }
+
+    private CompletableFuture<Void> mark(long object, int state) {
+        return map == null ? CompletableFuture.allOf() : map.update(object, ObjectMap.ANY, state);
+    }
+
+    private boolean mayExist(long object) {
+        return map == null || map.mayExist(object);
+    }
+
+    private boolean inherits(long object) {
+        return layout.bytesBefore(object, view.overlapBytes()) > 0;
+    }
+
+    private boolean hasSnapshots() {
+        return !view.snapContext().snaps().isEmpty();
+    }
+}

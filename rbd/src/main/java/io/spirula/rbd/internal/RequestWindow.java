@@ -1,0 +1,49 @@
+package io.spirula.rbd.internal;
+
+import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.internal.RadosCalls;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Keeps a bounded number of one thread's requests in flight. Closing the window waits for all of them. */
+final class RequestWindow implements AutoCloseable {
+    private static final int REQUESTS_MAX = 16;
+    private static final int BYTES_MAX = 32 << 20;
+
+    private final IoCtx io;
+    private final int capacity;
+    private final ArrayDeque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
+
+    /** Creates a window for requests that need up to {@code requestBytes} of memory each. */
+    RequestWindow(IoCtx io, long requestBytes) {
+        this.io = io;
+        capacity = Math.clamp(BYTES_MAX / Math.max(1, requestBytes), 1, REQUESTS_MAX);
+    }
+
+    /** Starts a request when there is room for it. Throws the error of an earlier request instead, if there is one. */
+    void add(Supplier<CompletableFuture<?>> request) {
+        if (inFlight.size() == capacity) {
+            RadosInternals.await(io, () -> inFlight.element());
+            inFlight.remove();
+        }
+        inFlight.add(request.get());
+    }
+
+    /** Waits also on an interrupted thread, because a write must end before the exclusive lock is released. */
+    @Override
+    public void close() {
+        CompletableFuture<Void> all = all(inFlight);
+        while (!all.isDone()) {
+            RadosCalls.ignoring(Errno.EINTR, () -> RadosInternals.awaitCleanup(io, () -> all));
+        }
+        RadosInternals.awaitCleanup(io, () -> all);
+    }
+
+    static CompletableFuture<Void> all(Collection<? extends CompletableFuture<?>> requests) {
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new));
+    }
+}

@@ -1,0 +1,2 @@
+/** Incremental backups of a disk image. */
+package org.example.backup;
