@@ -84,5 +84,9 @@ umount $m
 echo "rbd map"
 device=$(rbd map images/disk)
 echo written | dd of="$device" bs=4096 seek=1500 conv=sync,fsync status=none
+
+echo "Spirula's rbd takes the lock from the kernel, and gives it back"
+"${ceph%/*}/rbd" snap create images/disk@mapped
+echo later | dd of="$device" bs=4096 seek=1501 conv=sync,fsync status=none
 rbd unmap "$device"
 echo passed

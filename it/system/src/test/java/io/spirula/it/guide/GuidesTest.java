@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.interop.Shell;
+import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,7 +33,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles and runs every Java example of README.md and docs/use/librados.md, and runs the commands of
+ * Compiles and runs every Java example of README.md, docs/use/librados.md and docs/use/rbd.md, and runs the commands of
  * docs/use/vstart.md in a shell.
  */
 class GuidesTest {
@@ -45,6 +48,7 @@ class GuidesTest {
         import io.spirula.librados.*;
         import io.spirula.librados.admin.*;
         import io.spirula.librados.striper.*;
+            import io.spirula.rbd.*;
         import java.io.InputStream;
         import java.nio.ByteBuffer;
         import java.nio.channels.Channels;
@@ -88,7 +92,7 @@ class GuidesTest {
     @TestFactory
     Stream<DynamicTest> theExamples() throws IOException {
         List<DynamicTest> all = new ArrayList<>();
-        for (String page : List.of("README.md", "docs/use/librados.md")) {
+        for (String page : List.of("README.md", "docs/use/librados.md", "docs/use/rbd.md")) {
             List<String> blocks = blocks(page, "java");
             assertThat(blocks).as(page).isNotEmpty();
             for (int i = 0; i < blocks.size(); i++) {
@@ -139,6 +143,19 @@ class GuidesTest {
                         compiler.getStandardFileManager(null, null, null).getJavaFileObjects(source))
                 .call();
         assertThat(compiled).as(text + complaints).isTrue();
+    }
+
+    @Test
+    @SystemTier
+    void theCommandsOfTheRbdGuide() throws IOException {
+        String commands = blocks("docs/use/rbd.md", "sh")
+                .getFirst()
+                .replace("/tmp/", temp + "/")
+                .replace("disks", "volumes");
+        new Shell(Map.of("PATH", VstartCluster.BIN + ":" + System.getenv("PATH"), "CEPH_CONF", conf.toString()))
+                .run("bash", "-euc", commands)
+                .ok();
+        assertThat(temp.resolve("web.raw")).hasSize(10L << 30);
     }
 
     @Test

@@ -43,7 +43,8 @@ class KernelClientsTest {
             Path keyring = cluster.directory().resolve("keyring");
             Files.writeString(keyring, key, StandardOpenOption.APPEND);
             shell.run(CEPH, "osd", "pool", "create", "images", "8").ok();
-            shell.run("rbd", "create", "--size", "8M", "images/disk").ok();
+            shell.run(VstartCluster.BIN.resolve("rbd").toString(), "create", "--size", "8M", "images/disk")
+                    .ok();
 
             Shell.Result guest = shell.run(
                     List.of("./kernel-guest", "--timeout", "540", cluster.conf().toString(), SCRIPT, CEPH),
@@ -54,6 +55,10 @@ class KernelClientsTest {
                     .ok()
                     .out();
             assertThat(image.indexOf("written")).isEqualTo(1500 * 4096);
+            assertThat(image.indexOf("later")).isEqualTo(1501 * 4096);
+            String snapshot =
+                    shell.run("rbd", "export", "images/disk@mapped", "-").ok().out();
+            assertThat(snapshot.replace("\0", "")).isEqualTo("written\n");
         }
     }
 }

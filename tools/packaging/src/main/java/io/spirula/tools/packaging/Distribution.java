@@ -41,6 +41,7 @@ public final class Distribution {
     static final List<LauncherScript> COMMANDS = List.of(
             new LauncherScript("ceph", "io.spirula.tools.ceph.CephCommand", "short"),
             new LauncherScript("rados", "io.spirula.tools.rados.RadosCommand", "client"),
+            new LauncherScript("rbd", "io.spirula.tools.rbd.RbdCommand", "client"),
             new LauncherScript("crushtool", "io.spirula.tools.crush.CrushTool", "short"),
             new LauncherScript("monmaptool", "io.spirula.tools.monmaptool.MonMapTool", "short"),
             new LauncherScript("osdmaptool", "io.spirula.tools.osdmaptool.OsdMapTool", "short"),

@@ -1,0 +1,23 @@
+package io.spirula.tools.rbd;
+
+import io.spirula.common.command.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** The commands of {@code rbd pool}. */
+@Command(name = "pool", description = "Prepare a pool for images.", footer = "rbd pool init disks")
+final class PoolCommands {
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init")
+    private RbdCommand rbd;
+
+    @Command(name = "init", description = "Mark a pool as used by rbd.", footer = "rbd pool init disks")
+    void init(@Parameters(paramLabel = "POOL", arity = "0..1", defaultValue = "") String pool) {
+        Json command = Json.object()
+                .put("prefix", "osd pool application enable")
+                .put("pool", rbd.ioCtx(ImageSpec.ofPool(pool)).poolName())
+                .put("app", "rbd");
+        rbd.rados().monCommand(Json.render(command, "json").utf8()).orThrow();
+    }
+}
