@@ -129,7 +129,7 @@ class PublicApiTest {
                         .toString()
                         .replace(".java", "")
                         .replace('/', '.');
-                if (!name.matches("RadosInternals|objecter\\..*|.*package-info")) {
+                if (!name.matches("RadosInternals|(objecter|internal)\\..*|.*package-info")) {
                     nested(Class.forName("io.spirula.librados." + name)).forEach(types::add);
                 }
             }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that the tasks and schedules of one tenant do not use up the limits of other tenants. */
 class ImageLimitsTest {
     private final TestMonitor mon = new TestMonitor(new ModuleClientFactories((config, clock) -> images(), null));
-    private final List<CompletableFuture<RbdBackend.RemovalPrecheckResult>> lookups = new ArrayList<>();
+    private final List<CompletableFuture<RbdBackend.PrecheckResult>> lookups = new ArrayList<>();
     private final List<Object> snapshots = new ArrayList<>();
     private RbdBackend.MirroredImageListing listing = new RbdBackend.MirroredImageListing(List.of(), Map.of());
 
@@ -34,7 +34,7 @@ class ImageLimitsTest {
                 new Class<?>[] {RbdBackend.class},
                 (self, method, arguments) -> switch (method.getName()) {
                     case "equals" -> true;
-                    case "stored" -> completedFuture(new RbdBackend.StoredRemovalTasks(List.of(), 0));
+                    case "stored" -> completedFuture(new RbdBackend.StoredTasks(List.of(), 0));
                     case "schedulable" -> completedFuture(((ImageSpec) arguments[0]).image());
                     case "store" -> CompletableFuture.allOf();
                     case "find" -> {
@@ -77,7 +77,7 @@ class ImageLimitsTest {
     @Test
     void aTaskThatCouldNotBeLoadedAgainIsRefused() {
         FakeConnection c = remove("a", "x".repeat(5000), Bytes.EMPTY);
-        lookups.getFirst().complete(new RbdBackend.RemovalPrecheckResult("1", null));
+        lookups.getFirst().complete(new RbdBackend.PrecheckResult("1", null));
         mon.reactor.settle();
         assertThat(c.last(MonCommandAck.class).result()).isEqualTo(-Errno.ENAMETOOLONG);
     }
@@ -93,7 +93,7 @@ class ImageLimitsTest {
                 .isEqualTo(-Errno.EAGAIN);
         remove("b", "other", input);
         assertThat(lookups).hasSize(5);
-        lookups.getFirst().complete(new RbdBackend.RemovalPrecheckResult("1", null));
+        lookups.getFirst().complete(new RbdBackend.PrecheckResult("1", null));
         mon.reactor.settle();
         assertThat(lookups).hasSize(6);
         assertThat(remove("a", "more", input).sent(MonCommandAck.class)).isEmpty();
