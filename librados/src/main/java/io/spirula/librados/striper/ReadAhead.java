@@ -25,6 +25,7 @@ final class ReadAhead {
     private long position;
     private long requested;
     private long aheadBytes = FIRST_BYTES;
+    private @Nullable CompletableFuture<Void> released;
 
     private ReadAhead(StripedParts parts, StripedHeader header, @Nullable HeldLock lock) {
         this.parts = parts;
@@ -117,7 +118,10 @@ final class ReadAhead {
 
     CompletableFuture<Void> close() {
         inFlight.clear();
-        return lock == null ? StripedParts.nothing() : StripedParts.release(lock);
+        if (released == null) {
+            released = lock == null ? StripedParts.nothing() : StripedParts.release(lock);
+        }
+        return released;
     }
 
     /** Releases the lock and waits for that, also on a thread that has been interrupted. */

@@ -256,6 +256,9 @@ public final class StripedObject {
         blocks.expect(Long.MAX_VALUE);
         do {
             Bytes block = parts.await(blocks::next);
+            if (blocks.position() == blocks.size()) {
+                blocks.closeBlocking(); // The receiver of the last byte may remove the object at once.
+            }
             for (int at = 0; at < block.size(); at += COPY_BYTES) {
                 target.write(block.backingArray(), block.backingOffset() + at, Math.min(COPY_BYTES, block.size() - at));
             }

@@ -21,6 +21,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -294,5 +295,17 @@ abstract class StriperContract extends ClientContract {
                     .isInstanceOf(NonWritableChannelException.class);
         }
         assertThat(contents(film()).utf8()).isEqualTo("old");
+    }
+
+    @Test
+    void aDownloadHasReleasedItsLockWhenItsLastByteArrives() throws IOException {
+        film().uploadFrom(out -> out.write(1));
+        film().download(new OutputStream() {
+            @Override
+            public void write(int last) {
+                film().remove();
+            }
+        });
+        assertThatThrownBy(film()::size).isInstanceOf(RadosException.NotFound.class);
     }
 }
