@@ -29,7 +29,7 @@ public final class Watch implements AutoCloseable {
         deliveries = new WatchEventQueue(
                 handler, handler instanceof RadosInternals.ReactorWatchHandler ? client.reactor : client.handlers);
         int seconds = Math.clamp(watchTimeout.toSeconds(), 0, Integer.MAX_VALUE);
-        core = client.objecter.lingers().watch(object, seconds, timeout, new WatchListener());
+        core = client.objecter.lingers().watch(object, seconds, timeout, io.settings.fullTry(), new WatchListener());
     }
 
     private final class WatchListener implements ObjectWatch.Listener {

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
 import io.spirula.rbd.Feature;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.ImageOptions;
@@ -18,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -243,5 +248,43 @@ class CompetingImageClientsTest {
         assertThatThrownBy(() -> simulation.await(other.start(() -> other.rbd().remove("disk")), LONGEST))
                 .hasMessageContaining("has it open");
         simulation.await(idle.start(() -> idle.rbd().list()), LONGEST);
+    }
+
+    @Test
+    void aWriteThatHasTimedOutCannotChangeALaterSnapshot() {
+        World world = new World(1);
+        World.Client client = world.new Client();
+        CompletableFuture<Void> done = client.start(() -> {
+            world.create(client);
+            IoCtx io = client.rados.ioCtx("rbd").withTimeout(Duration.ofSeconds(2));
+            Image image = Rbd.of(io).open("disk");
+            image.write(0, Bytes.zeros(SIZE));
+            OsdMap map = RadosInternals.osdMap(client.rados);
+            ToIntFunction<String> primary =
+                    name -> map.pgToUpActing(map.objectToPg(io.poolId(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of(name)))
+                            .actingPrimary();
+            String id = image.info().id();
+            IntUnaryOperator ofData = object -> primary.applyAsInt("rbd_data.%s.%016x".formatted(id, object));
+            List<Integer> ofMetadata =
+                    List.of(primary.applyAsInt("rbd_header." + id), primary.applyAsInt("rbd_object_map." + id));
+            int object = IntStream.range(0, OBJECTS)
+                    .filter(o -> !ofMetadata.contains(ofData.applyAsInt(o)))
+                    .findFirst()
+                    .orElseThrow();
+            world.cluster
+                    .network()
+                    .cut(
+                            client.host,
+                            world.cluster.osds().get(ofData.applyAsInt(object)).host());
+
+            assertThatThrownBy(() -> image.write((long) object * OBJECT_BYTES, Bytes.of("late")))
+                    .isInstanceOf(RadosException.TimedOut.class);
+            assertThatThrownBy(() -> image.createSnapshot("early")).hasMessageContainingAll("ETIMEDOUT", "rbd_data.");
+            world.cluster.network().heal();
+            RadosInternals.awaitEvent(io, new CompletableFuture<>(), Duration.ofMinutes(1));
+            image.createSnapshot("later");
+            image.close();
+        });
+        world.simulation.await(done, LONGEST);
     }
 }

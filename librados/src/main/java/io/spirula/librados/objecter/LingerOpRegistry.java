@@ -40,8 +40,12 @@ public final class LingerOpRegistry {
      * @param timeout the time limit of the registration
      */
     public ObjectWatch watch(
-            OperationTarget.OfObject object, int seconds, Duration timeout, ObjectWatch.Listener listener) {
-        ObjectWatch watch = new ObjectWatch(++lastCookie, object, seconds, timeout, objecter, listener);
+            OperationTarget.OfObject object,
+            int seconds,
+            Duration timeout,
+            boolean fullTry,
+            ObjectWatch.Listener listener) {
+        ObjectWatch watch = new ObjectWatch(++lastCookie, object, seconds, timeout, fullTry, objecter, listener);
         begin(watch);
         return watch;
     }

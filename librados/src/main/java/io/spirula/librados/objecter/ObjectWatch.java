@@ -48,6 +48,7 @@ public final class ObjectWatch extends LingerOp {
     }
 
     private final int seconds;
+    private final int writeFlags;
     private final Listener listener;
     private State state = State.REGISTERING;
     private Operation registration;
@@ -62,10 +63,12 @@ public final class ObjectWatch extends LingerOp {
             OperationTarget.OfObject object,
             int seconds,
             Duration timeout,
+            boolean fullTry,
             Objecter objecter,
             Listener listener) {
         super(cookie, object, timeout, objecter);
         this.seconds = seconds;
+        writeFlags = OsdOp.FLAG_WRITE | (fullTry ? OsdOp.FLAG_FULL_TRY : 0);
         this.listener = listener;
         validThroughNanos = objecter.reactor.clock().nanoTime();
         registration = register();
@@ -98,7 +101,7 @@ public final class ObjectWatch extends LingerOp {
 
     private Operation register() {
         ObjectOp op = watch(ObjectOpArgs.Watch.WATCH, 0, seconds);
-        return operation(op, OsdOp.FLAG_WRITE | OsdOp.FLAG_READ, Operation.Listener.of(this::registered, this::fail));
+        return operation(op, writeFlags | OsdOp.FLAG_READ, Operation.Listener.of(this::registered, this::fail));
     }
 
     private void registered(OsdOpReply reply) {
@@ -125,8 +128,7 @@ public final class ObjectWatch extends LingerOp {
                 lose(errno);
             }
         });
-        return operation(
-                watch(ObjectOpArgs.Watch.RECONNECT, ++generation, 0), OsdOp.FLAG_WRITE | OsdOp.FLAG_READ, done);
+        return operation(watch(ObjectOpArgs.Watch.RECONNECT, ++generation, 0), writeFlags | OsdOp.FLAG_READ, done);
     }
 
     /**
@@ -218,7 +220,7 @@ public final class ObjectWatch extends LingerOp {
     /** Ends the watch. Its listener gets no further event; {@code done} gets the OSD's reply. */
     public void end(Operation.Listener done) {
         endWith(Errno.ENOTCONN);
-        objecter.submit(operation(watch(ObjectOpArgs.Watch.UNWATCH, 0, 0), OsdOp.FLAG_WRITE, done));
+        objecter.submit(operation(watch(ObjectOpArgs.Watch.UNWATCH, 0, 0), writeFlags, done));
     }
 
     @Override

@@ -110,7 +110,7 @@ class LingerOpRegistryTest {
     }
 
     private ObjectWatch watch(int seconds) {
-        return objecter.lingers().watch(OBJECT, seconds, TIMEOUT, new Hears());
+        return objecter.lingers().watch(OBJECT, seconds, TIMEOUT, false, new Hears());
     }
 
     private ObjectWatch watching() {

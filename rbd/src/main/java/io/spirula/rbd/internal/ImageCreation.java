@@ -40,6 +40,8 @@ public record ImageCreation(RbdPoolNamespace pool, String name, ImageLayout layo
         ImageDirectory directory = new ImageDirectory(pool);
         directory.reserve(name, image.id());
         try {
+            // A removal needs this object, and could not create it in a full pool.
+            pool.io().create(Bytes.of(TrashEntry.OBJECT), false);
             createHeader(image, sizeBytes, data.poolId());
             initializer.accept(image);
             directory.publish(name, image.id());

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;
+import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.admin.Admin;
+import io.spirula.librados.admin.Quota;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.ImageOptions;
 import io.spirula.rbd.Rbd;
@@ -27,7 +32,9 @@ import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -184,5 +191,39 @@ class RbdCommandTest {
                 ImageOptions.DEFAULT,
                 _ -> assertThat(run(conf, "info filling", Bytes.EMPTY).err()).contains("incomplete"));
         rbd("info filling");
+    }
+
+    @Test
+    void anInterruptedCreationLeavesNothing() {
+        long objects = rados.ioCtx("rbd").objects().count();
+        assertThatThrownBy(() -> images.create("cut", 1 << 20, ImageOptions.DEFAULT.withObjectSize(4096), image -> {
+                    image.write(0, Bytes.of("x"));
+                    Thread.currentThread().interrupt();
+                    image.write(0, Bytes.zeros(1 << 20));
+                    throw new CancellationException(); // The write may never have had to wait.
+                }))
+                .hasNoSuppressedExceptions();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(images.list()).doesNotContain("cut");
+        assertThat(rados.ioCtx("rbd").objects()).hasSize((int) objects);
+    }
+
+    @Test
+    void aFullPoolCanBeEmptied() {
+        rados.createPool("full");
+        run(conf, "import - full/disk", Bytes.of("data")).ok();
+        rbd("snap create full/disk@s");
+        Admin.of(rados).setQuota("full", Quota.NONE.withBytes(1));
+        long pool = rados.poolId("full");
+        Await.that(
+                "the pool is full",
+                () -> String.valueOf(Objects.requireNonNull(
+                                RadosInternals.latestOsdMap(rados).pool(pool))
+                        .has(PoolFlag.FULL)),
+                Boolean::parseBoolean);
+        assertThat(rbd("export full/disk -")).isEqualTo("data");
+        rbd("snap rm full/disk@s --rados-osd-op-timeout 60");
+        rbd("rm full/disk --rados-osd-op-timeout 60");
+        assertThat(rbd("ls full")).isEmpty();
     }
 }
