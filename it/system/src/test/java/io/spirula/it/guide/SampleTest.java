@@ -2,6 +2,8 @@ package io.spirula.it.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.interop.Docker;
+import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,13 +27,27 @@ class SampleTest {
     @ParameterizedTest
     @ValueSource(strings = {"notes", "backup"})
     void aSampleCompilesAndItsTestPasses(String sample) throws Exception {
+        assertThat(build(sample, "-o")).contains("Tests run: 1, Failures: 0");
+    }
+
+    /** Maven downloads Spring Boot, which the build itself does not use. */
+    @Test
+    @SystemTier
+    void theUploadServiceWorksInProcessAndOnContainers() throws Exception {
+        Docker.requireImage();
+        assertThat(build("uploads", "-Dspirula.image=" + Docker.IMAGE))
+                .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
+    }
+
+    /** Runs a sample's tests, and returns Maven's output. */
+    private String build(String sample, String option) throws Exception {
         Path repository = repository();
         Path log = temp.resolve("log");
         ProcessBuilder maven = new ProcessBuilder(
                         Path.of(System.getProperty("maven.home", "/usr"), "bin/mvn")
                                 .toString(),
                         "-B",
-                        "-o",
+                        option,
                         "-Dmaven.repo.local=" + repository,
                         "-f",
                         ROOT.resolve("samples/" + sample).toString(),
@@ -40,10 +57,10 @@ class SampleTest {
         maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process process = maven.start();
         try {
-            assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+            assertThat(process.waitFor(15, TimeUnit.MINUTES)).isTrue();
             String said = Files.readString(log);
             assertThat(process.exitValue()).as(said).isZero();
-            assertThat(said).contains("Tests run: 1, Failures: 0");
+            return said;
         } finally {
             process.destroyForcibly();
         }
@@ -71,7 +88,10 @@ class SampleTest {
                 "mds",
                 "osd",
                 "rgw",
-                "testing")) {
+                "testing",
+                "librados/micrometer",
+                "tools",
+                "testing/containers")) {
             install(repository, "spirula-" + module.replace('/', '-'), ROOT.resolve(module));
         }
         return repository;

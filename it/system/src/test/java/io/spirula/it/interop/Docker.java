@@ -5,13 +5,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
 /** The Docker engine of this host, and the image of the current build. */
-final class Docker {
-    static final String IMAGE = "spirula:test";
+public final class Docker {
+    public static final String IMAGE = "spirula:test";
 
     private Docker() {}
 
     /** Creates the image. Skips the test if there is no Docker engine, or fails if CI=true. */
-    static void requireImage() {
+    public static void requireImage() {
         Shell shell = new Shell(Map.of());
         Shell.Result engine = shell.run("sh", "-c", "command -v docker > /dev/null && docker version");
         if (engine.code() != 0) {
