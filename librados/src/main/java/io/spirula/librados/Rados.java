@@ -37,6 +37,7 @@ public final class Rados implements AutoCloseable {
 
     /** {@return a builder for a client, which reads the environment as Ceph's tools do} */
     public static RadosBuilder builder() {
+        SilentSlf4j.start(); // Reading the configuration creates loggers.
         return new RadosBuilder(System.getenv());
     }
 
@@ -60,7 +61,6 @@ public final class Rados implements AutoCloseable {
             @Nullable RadosEnvironment environment,
             @Nullable Executor callbacks,
             List<OperationListener> listeners) {
-        SilentSlf4j.start();
         return connect(new RadosClient(config, environment, callbacks, listeners), callbacks);
     }
 
