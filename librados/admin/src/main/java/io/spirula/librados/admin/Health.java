@@ -9,7 +9,7 @@ import java.util.List;
  * @param checks the health checks that have failed
  */
 public record Health(Severity severity, List<Check> checks) {
-    /** How bad a condition is, in ascending order. */
+    /** The severity of a condition, in ascending order. */
     public enum Severity {
         /** Nothing needs attention. Ceph: HEALTH_OK. */
         OK,
