@@ -29,6 +29,7 @@
     <module>erasure</module>
     <module>common/core</module>
     <module>common/server</module>
+    <module>console</module>
     <module>librados</module>
     <module>librados/admin</module>
     <module>librados/micrometer</module>

@@ -34,6 +34,7 @@
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados-micrometer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spirula</groupId><artifactId>spirula-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId><version>${project.version}</version></dependency>

@@ -16,6 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-console</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rbd</artifactId></dependency>

@@ -16,6 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-console</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.spirula</groupId>
+    <artifactId>spirula</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>spirula-console</artifactId>
+  <name>Spirula console</name>
+  <description>The web console, which the manager and the standalone gateway serve.</description>
+
+  <properties>
+    <module.name>io.spirula.console</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>
