@@ -1,8 +1,8 @@
 package io.spirula.rgw.auth;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.env.Clock;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.checksum.VerifyingByteSource;
 import io.spirula.rgw.message.Headers;

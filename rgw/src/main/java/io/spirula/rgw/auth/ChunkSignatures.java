@@ -1,8 +1,8 @@
 package io.spirula.rgw.auth;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.message.S3Error;
 

@@ -1,6 +1,6 @@
 package io.spirula.rgw.auth;
 
-import io.spirula.rgw.checksum.Hmac;
+import io.spirula.common.aws.AwsRequestSigner;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +35,6 @@ record CredentialScope(String accessKey, String date, String region, String serv
 
     /** Derives the signing key. */
     byte[] signingKey(String secret) {
-        byte[] key = ("AWS4" + secret).getBytes(java.nio.charset.StandardCharsets.UTF_8);
-        for (String part : new String[] {date, region, service, "aws4_request"}) {
-            key = Hmac.sha256(key, part);
-        }
-        return key;
+        return AwsRequestSigner.signingKey(secret, text());
     }
 }

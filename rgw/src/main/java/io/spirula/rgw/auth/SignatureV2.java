@@ -1,6 +1,6 @@
 package io.spirula.rgw.auth;
 
-import io.spirula.rgw.checksum.Hmac;
+import io.spirula.common.aws.Hmac;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.crypt;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.checksum.Hmac;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import javax.crypto.Cipher;

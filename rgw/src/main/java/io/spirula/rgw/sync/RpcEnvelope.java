@@ -1,9 +1,9 @@
 package io.spirula.rgw.sync;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.rgw.checksum.Hmac;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.regex.Matcher;

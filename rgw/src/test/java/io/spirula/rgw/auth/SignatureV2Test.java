@@ -2,8 +2,8 @@ package io.spirula.rgw.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.stream.ByteSource;

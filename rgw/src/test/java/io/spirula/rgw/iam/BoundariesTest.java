@@ -2,7 +2,7 @@ package io.spirula.rgw.iam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.checksum.Hmac;
+import io.spirula.common.aws.Hmac;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.operation.GatewayApi;

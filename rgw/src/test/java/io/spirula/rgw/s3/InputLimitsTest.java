@@ -2,8 +2,8 @@ package io.spirula.rgw.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.checksum.Hmac;
 import java.util.Base64;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.spirula.simulator.run;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;

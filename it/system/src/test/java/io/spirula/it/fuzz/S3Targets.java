@@ -1,8 +1,8 @@
 package io.spirula.it.fuzz;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;

@@ -1,6 +1,5 @@
-package io.spirula.rgw.checksum;
+package io.spirula.common.aws;
 
-import io.spirula.common.encoding.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -45,9 +44,16 @@ public final class Hmac {
 
     /** Returns the SHA-256 of a text in lower-case hexadecimal digits. */
     public static String hash(String text) {
-        return ChecksumAlgorithm.SHA256
-                .of(Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1)))
-                .hex();
+        return hash(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** Returns the SHA-256 of some bytes in lower-case hexadecimal digits. */
+    public static String hash(byte[] bytes) {
+        try {
+            return hex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     public static String hex(byte[] bytes) {
