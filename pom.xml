@@ -65,6 +65,12 @@
     <hash4j.version>0.31.0</hash4j.version>
     <kafka.version>4.4.0</kafka.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <bootstrap.version>5.3.8</bootstrap.version>
+    <bootstrap-icons.version>1.13.1</bootstrap-icons.version>
+    <marked.version>18.1.3</marked.version>
+    <preact.version>10.27.2</preact.version>
+    <uplot.version>1.6.30</uplot.version>
+    <axe.version>4.10.1</axe.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
@@ -108,6 +114,15 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-observation</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>bootstrap</artifactId><version>${bootstrap.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>bootstrap-icons</artifactId><version>${bootstrap-icons.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>marked</artifactId><version>${marked.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
+      <!-- The tests use only this jar's copy of axe.min.js. -->
+      <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>${axe.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>

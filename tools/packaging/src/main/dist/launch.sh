@@ -100,6 +100,7 @@ for jar in $jars; do
     short/*/logback-* | client/*/logback-*) continue ;;
     daemon/ceph-mon/* | daemon/radosgw*) ;;
     */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large, and only these two daemons need them.
+    */bootstrap-* | */marked-* | */preact-* | */uplot-*) continue ;; # Only these two daemons serve the console.
   esac
   case $kind/$cache/$jar in
     daemon/radosgw*) ;;

@@ -9,6 +9,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.EntityAddr;
+import io.spirula.console.ConsoleSite;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
@@ -162,7 +163,8 @@ public final class DashboardModule implements ManagerModule {
         new HostAndConfigRoutes(access, hosts).register(routes);
         new UpstreamUiRoutes(access).register(routes);
         OpenApiDocument.register(routes);
-        return new ManagementApi(routes.all(), accounts, access);
+        return new ManagementApi(
+                routes.all(), accounts, access, new ConsoleSite(ConsoleSite.Server.MANAGER, () -> false));
     }
 
     /**

@@ -38,7 +38,8 @@ final class LoginRoutes {
     void register(RouteTable routes) {
         RouteParameter username = RouteParameter.required("username", STRING, "the user's name");
         RouteParameter password = RouteParameter.required("password", STRING, "the user's password");
-        RouteParameter token = RouteParameter.optional("token", STRING, "a token from POST /api/auth");
+        RouteParameter token =
+                RouteParameter.optional("token", STRING, "a token from POST /api/auth; by default, the request's own");
         routes.post("/api/auth", "Logs in. Returns a token, and sets it as a cookie", this::login, username, password);
         routes.post("/api/auth/check", "Returns the user of a token", this::check, token);
         routes.forUsers().post("/api/auth/logout", "Logs out. The token becomes invalid", this::logout);
@@ -99,7 +100,8 @@ final class LoginRoutes {
     }
 
     private Object check(ApiCall call) {
-        DashboardUser account = manager.read(() -> accounts.byToken(call.text("token")));
+        DashboardUser account =
+                manager.read(() -> accounts.byToken(call.has("token") ? call.text("token") : call.token()));
         return account == null
                 ? Json.object().put("login_url", "#/login").put("cluster_status", "POST_INSTALLED")
                 : user(account);

@@ -12,6 +12,7 @@ import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.json.Jackson;
+import io.spirula.console.ConsoleSite;
 import io.spirula.mgr.dashboard.account.DashboardUser;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import java.io.IOException;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP handler of the management API. Validates each request (method, token, permission, arguments) and dispatches
  * it to its route. Errors are JSON objects with the reason. Paths outside the API serve the dashboard's static files.
  */
-record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToManagerBridge manager)
+record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToManagerBridge manager, ConsoleSite site)
         implements HttpServer.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
     private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
@@ -59,7 +60,7 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToM
     @Override
     public HttpServerResponse handle(HttpServerRequest request) {
         if (!request.path().startsWith("/api/") && !request.path().startsWith("/ui-api/")) {
-            return StaticFileHandler.answer(request);
+            return site.handle(request);
         }
         try {
             return answer(request);

@@ -13,7 +13,9 @@ import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +30,25 @@ import org.jspecify.annotations.Nullable;
 /** Debian's Chromium without a window, controlled by its DevTools protocol. */
 final class Browser implements AutoCloseable {
     private static final String PROGRAM = "chromium";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("browser.timeout", 60));
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** A key, with its name and code in keyboard events, the text that it types, and DevTools' modifier bits. */
+    enum Key {
+        TAB("Tab", 9, "", 0),
+        SHIFT_TAB("Tab", 9, "", 8),
+        ENTER("Enter", 13, "\r", 0),
+        ESCAPE("Escape", 27, "", 0),
+        SPACE(" ", 32, " ", 0),
+        UP("ArrowUp", 38, "", 0),
+        DOWN("ArrowDown", 40, "", 0);
+
+        private final Map<String, Object> event;
+
+        Key(String name, int code, String text, int modifiers) {
+            event = Map.of("key", name, "windowsVirtualKeyCode", code, "text", text, "modifiers", modifiers);
+        }
+    }
 
     private final Process process;
     private final WebSocket socket;
@@ -59,6 +78,10 @@ final class Browser implements AutoCloseable {
                         "--headless=new",
                         "--no-sandbox",
                         "--disable-gpu",
+                        "--disable-software-rasterizer",
+                        "--disable-extensions",
+                        "--disable-smooth-scrolling",
+                        "--force-prefers-reduced-motion",
                         "--disable-background-networking",
                         "--disable-component-update",
                         "--no-first-run",
@@ -92,6 +115,7 @@ final class Browser implements AutoCloseable {
         call("Runtime.enable", Map.of());
         call("Log.enable", Map.of());
         call("Page.enable", Map.of());
+        call("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
         resize(width, height);
     }
 
@@ -108,6 +132,29 @@ final class Browser implements AutoCloseable {
 
     void go(String url) {
         call("Page.navigate", Map.of("url", url));
+    }
+
+    void press(Key key) {
+        for (String type : List.of("keyDown", "keyUp")) {
+            Map<String, Object> event = new HashMap<>(key.event);
+            event.put("type", type);
+            call("Input.dispatchKeyEvent", event);
+        }
+    }
+
+    /** Types a text into the control that has the focus. */
+    void type(String text) {
+        call("Input.insertText", Map.of("text", text));
+    }
+
+    /** Selects files, or one directory, in the file input that a CSS selector finds. */
+    void selectFiles(String selector, Path... files) {
+        JsonNode input = call(
+                "Runtime.evaluate", Map.of("expression", "document.querySelector(" + JSON.valueToTree(selector) + ")"));
+        List<String> names = Arrays.stream(files).map(Path::toString).toList();
+        call(
+                "DOM.setFileInputFiles",
+                Map.of("objectId", input.at("/result/objectId").asText(), "files", names));
     }
 
     /** Evaluates an expression in the page and returns its value. */
@@ -149,7 +196,8 @@ final class Browser implements AutoCloseable {
         return Base64.getDecoder().decode(reply.path("data").asText());
     }
 
-    private JsonNode call(String method, Map<String, ?> parameters) {
+    /** Calls a method of the DevTools protocol and returns its result. */
+    JsonNode call(String method, Map<String, ?> parameters) {
         int id = lastId.incrementAndGet();
         ObjectNode message = JSON.createObjectNode().put("id", id).put("method", method);
         message.set("params", JSON.valueToTree(parameters));

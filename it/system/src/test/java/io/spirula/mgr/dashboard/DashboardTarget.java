@@ -3,6 +3,7 @@ package io.spirula.mgr.dashboard;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.console.ConsoleSite;
 import io.spirula.it.fuzz.FuzzTarget;
 import io.spirula.it.fuzz.TextRequest;
 import java.util.List;
@@ -25,7 +26,8 @@ public final class DashboardTarget {
         for (RouteParameter.Type type : RouteParameter.Type.values()) {
             typed.optional(type.name(), type, "");
         }
-        ManagementApi api = new ManagementApi(routes.all(), null, null);
+        ManagementApi api =
+                new ManagementApi(routes.all(), null, null, new ConsoleSite(ConsoleSite.Server.MANAGER, () -> false));
         List<String> seeds = List.of(
                 "GET /index.html",
                 "POST /api/auth\nContent-Type: application/json\n\n{\"username\": \"a\", \"password\": \"b\"}",

@@ -1,0 +1,131 @@
+package io.spirula.console;
+
+import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.command.Json;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the console's static files, its libraries from their WebJars, and {@code /console.json}, which describes the
+ * server. None of them needs a login.
+ *
+ * @param singleSignOn whether the login page offers single sign-on; called on the threads of requests
+ */
+public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implements HttpServer.Handler {
+    /** The daemon that serves the console. A gateway has only the S3 pages. */
+    public enum Server {
+        MANAGER,
+        GATEWAY
+    }
+
+    private record WebJarFile(String artifact, String path) {}
+
+    private static final Map<String, WebJarFile> LIBRARIES = Map.of(
+            "/lib/bootstrap.css", new WebJarFile("bootstrap", "dist/css/bootstrap.min.css"),
+            "/lib/bootstrap-icons.css", new WebJarFile("bootstrap-icons", "font/bootstrap-icons.min.css"),
+            "/lib/fonts/bootstrap-icons.woff2", new WebJarFile("bootstrap-icons", "font/fonts/bootstrap-icons.woff2"),
+            "/lib/marked.js", new WebJarFile("marked", "lib/marked.esm.js"),
+            "/lib/preact.js", new WebJarFile("preact", "dist/preact.umd.js"),
+            "/lib/preact-hooks.js", new WebJarFile("preact", "hooks/dist/hooks.umd.js"),
+            "/lib/uplot.css", new WebJarFile("uplot", "dist/uPlot.min.css"),
+            "/lib/uplot.js", new WebJarFile("uplot", "dist/uPlot.esm.js"));
+
+    private static final Pattern NAME = Pattern.compile("(/[a-z0-9-]{1,64}){1,4}\\.[a-z0-9]+");
+    private static final Map<String, String> TYPES = Map.of(
+            "html", "text/html; charset=utf-8",
+            "css", "text/css; charset=utf-8",
+            "js", "text/javascript; charset=utf-8",
+            "md", "text/plain; charset=utf-8",
+            "svg", "image/svg+xml",
+            "woff2", "font/woff2");
+
+    /**
+     * The Content-Security-Policy: pages load only this server's files, no script can parse text as HTML, and other
+     * sites cannot embed the pages. Bootstrap's style sheet has images in data URLs.
+     */
+    private static final String POLICY = "default-src 'self'; img-src 'self' data: blob:; media-src 'self' blob:;"
+            + " object-src 'none'; frame-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self';"
+            + " require-trusted-types-for 'script'";
+
+    @Override
+    public HttpServerResponse handle(HttpServerRequest request) {
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            return refusal(405, "method_not_allowed", "files can only be read").with("Allow", "GET, HEAD");
+        }
+        String path = request.path().equals("/") ? "/index.html" : request.path();
+        if (path.equals("/console.json")) {
+            String name = server.name().toLowerCase(Locale.ROOT);
+            return json(200, Json.object().put("server", name).put("sso", singleSignOn.getAsBoolean()));
+        }
+        String type = TYPES.get(path.substring(path.lastIndexOf('.') + 1));
+        byte[] content = type != null && NAME.matcher(path).matches() ? read(path) : null;
+        if (type == null || content == null) {
+            return refusal(404, "not_found", "there is no " + path);
+        }
+        CRC32 checksum = new CRC32();
+        checksum.update(content);
+        String tag = "\"" + content.length + "-" + checksum.getValue() + "\"";
+        Map<String, String> headers = Map.of(
+                "Content-Type",
+                type,
+                "Content-Security-Policy",
+                POLICY,
+                "X-Content-Type-Options",
+                "nosniff",
+                "Referrer-Policy",
+                "same-origin",
+                "Cache-Control",
+                "no-cache",
+                "ETag",
+                tag);
+        return new HttpServerResponse(tag.equals(request.header("If-None-Match")) ? 304 : 200, headers, content);
+    }
+
+    private static byte @Nullable [] read(String path) {
+        try {
+            WebJarFile library = LIBRARIES.get(path);
+            return resource(library == null ? "site" + path : locate(library));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the resource name of a library's file, which contains the version of its WebJar. */
+    private static String locate(WebJarFile file) throws IOException {
+        byte[] description = resource("/META-INF/maven/org.webjars.npm/" + file.artifact + "/pom.properties");
+        if (description == null) {
+            throw new IOException("the WebJar " + file.artifact + " is not on the class path");
+        }
+        Properties pom = new Properties();
+        pom.load(new ByteArrayInputStream(description));
+        return "/META-INF/resources/webjars/" + file.artifact + "/" + pom.getProperty("version") + "/" + file.path;
+    }
+
+    private static byte @Nullable [] resource(String name) throws IOException {
+        try (InputStream file = ConsoleSite.class.getResourceAsStream(name)) {
+            return file == null ? null : file.readAllBytes();
+        }
+    }
+
+    private static HttpServerResponse refusal(int status, String code, String detail) {
+        return json(
+                status, Json.object().put("status", status).put("code", code).put("detail", detail));
+    }
+
+    private static HttpServerResponse json(int status, Json body) {
+        return HttpServerResponse.of(
+                        status, "application/json", Json.render(body, "json").utf8())
+                .with("Cache-Control", "no-store");
+    }
+}
