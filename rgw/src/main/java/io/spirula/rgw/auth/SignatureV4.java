@@ -105,8 +105,9 @@ record SignatureV4(
         String canonical = canonicalRequest(request, payload);
         String toSign = ALGORITHM + "\n" + time + "\n" + scope.text() + "\n" + Hmac.hash(canonical);
         if (!Hmac.same(Hmac.hex(Hmac.sha256(signingKey, toSign)), signature)) {
+            Request shown = request.withHeaders(SignatureMismatchErrors.shown(request.headers()));
             throw SignatureMismatchErrors.of(scope.accessKey(), signature, toSign)
-                    .with("CanonicalRequest", SignatureMismatchErrors.hidden(canonical));
+                    .with("CanonicalRequest", SignatureMismatchErrors.hidden(canonicalRequest(shown, payload)));
         }
         Set<String> signed = new HashSet<>(signedHeaders);
         Set<String> unsigned = new LinkedHashSet<>();

@@ -314,6 +314,18 @@ class SignatureV4Test {
     }
 
     @Test
+    void errorsDoNotShowTheCookiesOfABrowserOrTheCredentialsOfAProxy() {
+        Request request =
+                signed("/b/k", "Cookie;host;x-auth-token", "1", "cookie:a=&; token=private", "x-auth-token:private");
+        assertThatThrownBy(() -> Requests.get(in2026.authenticate(request, null)))
+                .isInstanceOfSatisfying(
+                        S3Exception.class,
+                        e -> assertThat(e.details().toString())
+                                .contains("cookie:(hidden)", "host:s3.test")
+                                .doesNotContain("private"));
+    }
+
+    @Test
     void errorsShowWhatWasSignedWithoutSecrets() {
         Request request = signed(
                 "/b/k",
