@@ -157,7 +157,8 @@ public final class AwsRequestSigner {
         return encode(URLDecoder.decode(encoded, ISO_8859_1), ISO_8859_1);
     }
 
-    private static String encode(String text, Charset charset) {
+    /** Percent-encodes all bytes of a text but letters, digits and {@code - . _ ~}. */
+    public static String encode(String text, Charset charset) {
         return URLEncoder.encode(text, charset)
                 .replace("+", "%20")
                 .replace("*", "%2A")

@@ -36,6 +36,16 @@ public final class BlockingReactorCall {
                 result.completeExceptionally(e);
             }
         });
+        return resultOf(result, timeout);
+    }
+
+    /** Works like {@link #get}, for a task that returns a future. */
+    public static <T> T join(Reactor reactor, Supplier<CompletableFuture<T>> task, Duration timeout)
+            throws TimeoutException {
+        return resultOf(CompletableFuture.completedFuture(task).thenComposeAsync(Supplier::get, reactor), timeout);
+    }
+
+    private static <T> T resultOf(CompletableFuture<T> result, Duration timeout) throws TimeoutException {
         try {
             return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

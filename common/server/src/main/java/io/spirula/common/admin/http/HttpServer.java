@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,14 @@ public final class HttpServer implements AutoCloseable {
     /** Handles the server's HTTP requests. Any number of threads may call it concurrently, and it may block. */
     public interface Handler {
         HttpServerResponse handle(HttpServerRequest request);
+
+        /**
+         * Returns whether a request is handled as soon as its head has arrived, with a body of any size in
+         * {@link HttpServerRequest#stream}. Runs on the event loop, and must not block.
+         */
+        default boolean streamsBody(String method, String path) {
+            return false;
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -49,7 +58,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int CLOSE_SECONDS = 30;
 
     private final InetSocketAddress address;
-    private final @Nullable SSLContext tls;
+    private final @Nullable Supplier<SSLEngine> tls;
     private final Handler handler;
     private final PerAddressLimiter connections = new PerAddressLimiter(MAX_CONNECTIONS);
     private final PerAddressLimiter requests = new PerAddressLimiter(MAX_REQUESTS);
@@ -60,7 +69,7 @@ public final class HttpServer implements AutoCloseable {
     /** The listening channel and the connections. Used on the event loop. */
     private final Set<Channel> channels = new HashSet<>();
 
-    private HttpServer(InetSocketAddress address, @Nullable SSLContext tls, Handler handler) {
+    private HttpServer(InetSocketAddress address, @Nullable Supplier<SSLEngine> tls, Handler handler) {
         this.address = address;
         this.tls = tls;
         this.handler = handler;
@@ -75,6 +84,17 @@ public final class HttpServer implements AutoCloseable {
      */
     public static HttpServer listen(InetSocketAddress address, @Nullable SSLContext tls, Handler handler)
             throws IOException {
+        return listenWithEngines(address, tls == null ? null : tls::createSSLEngine, handler);
+    }
+
+    /**
+     * Starts a server whose certificate may change while it runs.
+     *
+     * @param tls creates the TLS engine of each connection; null for a server without TLS
+     * @throws IOException if the address cannot be bound
+     */
+    public static HttpServer listenWithEngines(
+            InetSocketAddress address, @Nullable Supplier<SSLEngine> tls, Handler handler) throws IOException {
         // The port is bound before a thread starts, because callers try one port after the other.
         ServerSocketChannel socket = ServerSocketChannel.open();
         try {
@@ -123,7 +143,7 @@ public final class HttpServer implements AutoCloseable {
         track(channel);
         channel.closeFuture().addListener(closed -> connections.release(client));
         if (tls != null) {
-            SSLEngine engine = tls.createSSLEngine();
+            SSLEngine engine = tls.get();
             engine.setUseClientMode(false);
             SslHandler encryption = new SslHandler(engine);
             encryption.setHandshakeTimeoutMillis(0); // The deadline for the first request includes the handshake.

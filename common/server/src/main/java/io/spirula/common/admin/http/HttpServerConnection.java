@@ -2,6 +2,7 @@ package io.spirula.common.admin.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,6 +12,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpChunkedInput;
 import io.netty.handler.codec.http.HttpContent;
@@ -27,13 +29,17 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.stream.ChunkedStream;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.spirula.common.command.Json;
 import io.spirula.common.env.LogRateLimiter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ProtocolException;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,17 +47,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection of an {@link HttpServer}. It answers one request at a time, and does not read meanwhile. All methods
- * but {@link #handle} run on the server's event loop.
+ * One connection of an {@link HttpServer}. It answers one request at a time, and meanwhile reads only what the handler
+ * takes of a streamed body. All methods but {@link #handle} and {@link #stream} run on the server's event loop.
  */
 final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -64,6 +72,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     private static final int MAX_WAITING_PARTS = 128;
 
     private static final int SEND_CHUNK_BYTES = 32 << 10;
+    private static final int STREAM_CHUNK_BYTES = 128 << 10;
     private static final int RECEIVE_SECONDS = 30;
     private static final int SEND_SECONDS = 60;
 
@@ -79,6 +88,9 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     /** An HTTP request whose headers have arrived and whose body is being received. */
     private record IncomingRequest(HttpRequest head, URI target, ByteArrayOutputStream body) {}
 
+    /** The consequences of a response's head for its body and for the connection. */
+    private record Framing(boolean sendsBody, boolean keepAlive) {}
+
     private final Channel channel;
     private final InetAddress client;
     private final PerAddressLimiter requests;
@@ -88,6 +100,9 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     private Phase phase = Phase.HEAD;
     private @Nullable Future<?> deadline;
     private @Nullable IncomingRequest incoming;
+    /** The streamed body of the current request, until its end has arrived. */
+    private @Nullable BodyPipe upload;
+
     private boolean holdsSlot;
     private boolean inputEnded;
     /**
@@ -156,22 +171,30 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void readWaiting() {
-        while ((phase == Phase.HEAD || phase == Phase.BODY) && !waiting.isEmpty()) {
+        while ((phase == Phase.HEAD || phase == Phase.BODY || upload != null) && !waiting.isEmpty()) {
             HttpObject part = waiting.remove();
             try {
                 StrictRequestDecoder.checkDecoded(part);
                 if (part instanceof HttpRequest head) {
                     begin(head);
+                } else if (upload != null) {
+                    deliver(upload, (HttpContent) part);
                 } else {
                     append(Objects.requireNonNull(incoming), (HttpContent) part);
                 }
             } catch (ProtocolException e) {
-                refuse(400, "bad_request", String.valueOf(e.getMessage()));
+                if (upload == null) {
+                    refuse(400, "bad_request", String.valueOf(e.getMessage()));
+                } else {
+                    abortUpload(String.valueOf(e.getMessage()));
+                }
             } finally {
                 ReferenceCountUtil.release(part);
             }
         }
-        if (inputEnded && phase == Phase.BODY) {
+        if (inputEnded && upload != null) {
+            abortUpload("the client has stopped sending");
+        } else if (inputEnded && phase == Phase.BODY) {
             refuse(400, "bad_request", "incomplete body");
         } else if (inputEnded && (phase == Phase.HEAD || phase == Phase.CLOSING)) {
             close("end of input");
@@ -179,11 +202,13 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(HttpRequest head) throws ProtocolException {
-        incoming = new IncomingRequest(head, StrictRequestDecoder.checkHead(head), new ByteArrayOutputStream());
+        var request = new IncomingRequest(head, StrictRequestDecoder.checkHead(head), new ByteArrayOutputStream());
+        incoming = request;
+        boolean streamed = handler.streamsBody(head.method().name(), request.target.getPath());
         holdsSlot = requests.tryAcquire(client);
         if (!holdsSlot) {
             refuse(503, "unavailable", "too many requests at a time");
-        } else if (HttpUtil.getContentLength(head, 0L) > MAX_BODY_BYTES) {
+        } else if (!streamed && HttpUtil.getContentLength(head, 0L) > MAX_BODY_BYTES) {
             refuseLargeBody();
         } else {
             enter(Phase.BODY);
@@ -191,7 +216,43 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
                 channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE))
                         .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
             }
+            if (streamed) {
+                // A body that the handler leaves unread ends the connection after the response.
+                upload = new BodyPipe(
+                        Duration.ofSeconds(RECEIVE_SECONDS), () -> onEventLoop(this::resumeUpload), () -> {});
+                startHandler(request);
+            }
         }
+    }
+
+    private void resumeUpload() {
+        if (upload != null) {
+            channel.config().setAutoRead(true);
+        }
+    }
+
+    private void deliver(BodyPipe pipe, HttpContent part) {
+        channel.config().setAutoRead(false);
+        pipe.deliver(List.of(ByteBuffer.wrap(ByteBufUtil.getBytes(part.content()))));
+        if (part instanceof LastHttpContent) {
+            upload = null;
+            pipe.end(null);
+        }
+    }
+
+    private void abortUpload(String why) {
+        if (upload != null) {
+            upload.end(new EOFException(why));
+            upload = null;
+            inputDropped = true;
+            channel.config().setAutoRead(false);
+        }
+    }
+
+    private void startHandler(IncomingRequest request) {
+        HttpServerRequest parsed = parsed(request);
+        enter(Phase.HANDLING);
+        handlerThreads.execute(() -> handle(parsed));
     }
 
     private void append(IncomingRequest request, HttpContent part) {
@@ -201,13 +262,11 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
         }
         request.body.writeBytes(ByteBufUtil.getBytes(part.content()));
         if (part instanceof LastHttpContent) {
-            HttpServerRequest whole = whole(request);
-            enter(Phase.HANDLING);
-            handlerThreads.execute(() -> handle(whole));
+            startHandler(request);
         }
     }
 
-    private HttpServerRequest whole(IncomingRequest request) {
+    private HttpServerRequest parsed(IncomingRequest request) {
         Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (Map.Entry<String, String> header : request.head.headers()) {
             headers.computeIfAbsent(header.getKey(), name -> new ArrayList<>()).add(header.getValue());
@@ -218,24 +277,35 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
                 Objects.requireNonNullElse(request.target.getRawQuery(), ""),
                 headers,
                 request.body.toByteArray(),
-                client.getHostAddress());
+                client.getHostAddress(),
+                upload);
     }
 
     /** Calls the handler on a thread that may block. The client gets a response whatever the handler throws. */
     private void handle(HttpServerRequest request) {
-        HttpServerResponse response = refusal(500, "internal_error", "internal error, see the daemon's log");
+        HttpServerResponse response =
+                HttpServerResponse.error(500, "internal_error", "internal error, see the daemon's log");
         try {
             response = handler.handle(request);
         } catch (RuntimeException e) {
             LOG.error("{} {} failed", request.method(), LogRateLimiter.printable(request.path()), e);
         } finally {
-            sendOnEventLoop(response);
+            respond(response);
         }
     }
 
-    private void sendOnEventLoop(HttpServerResponse response) {
+    private void respond(HttpServerResponse response) {
+        InputStream body = response.stream();
+        if (body == null) {
+            onEventLoop(() -> send(response));
+        } else {
+            stream(response, body);
+        }
+    }
+
+    private void onEventLoop(Runnable task) {
         try {
-            channel.eventLoop().execute(() -> send(response));
+            channel.eventLoop().execute(task);
         } catch (RejectedExecutionException e) {
             LOG.debug("the server has stopped before it could answer {}", client);
         }
@@ -247,43 +317,70 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
 
     private void refuse(int status, String code, String why) {
         inputDropped = true;
-        send(refusal(status, code, why));
-    }
-
-    /** Returns an HTTP error response with a JSON body, in the error format of the management API. */
-    private static HttpServerResponse refusal(int status, String code, String why) {
-        Json reason = Json.object().put("status", status).put("code", code).put("detail", why);
-        return HttpServerResponse.of(
-                status, "application/json", Json.render(reason, "json").utf8());
+        send(HttpServerResponse.error(status, code, why));
     }
 
     private void send(HttpServerResponse response) {
         enter(Phase.SENDING);
+        Framing framing = sendHead(response);
+        // In pieces, because Netty copies what it is given to direct memory, which the daemon's messengers need.
+        var body = new ChunkedStream(
+                new ByteArrayInputStream(framing.sendsBody ? response.body() : new byte[0]), SEND_CHUNK_BYTES);
+        channel.writeAndFlush(new HttpChunkedInput(body))
+                .addListener(result -> channel.eventLoop().execute(() -> sent(result.isSuccess(), framing.keepAlive)));
+    }
+
+    private Framing sendHead(HttpServerResponse response) {
+        abortUpload("the response has begun");
         HttpRequest request = incoming == null ? null : incoming.head;
         incoming = null;
-        boolean keepAlive = !inputDropped
-                && request != null
-                && request.protocolVersion().isKeepAliveDefault()
-                && HttpUtil.isKeepAlive(request);
+        boolean isHttp11 = request != null && request.protocolVersion().isKeepAliveDefault();
+        boolean keepAlive = !inputDropped && isHttp11 && HttpUtil.isKeepAlive(request);
         boolean hasBody = response.status() != 204 && response.status() != 304;
+        boolean sendsBody = hasBody && (request == null || !request.method().equals(HttpMethod.HEAD));
         HttpResponse head =
                 new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
         response.headers()
                 .forEach((name, value) -> head.headers()
                         .add(name, value.replaceAll("\\p{Cntrl}", " ").strip()));
-        if (hasBody) {
+        if (hasBody && response.stream() == null) {
             head.headers().set("Content-Length", response.body().length);
+        } else if (sendsBody && isHttp11 && !HttpUtil.isContentLengthSet(head)) {
+            HttpUtil.setTransferEncodingChunked(head, true);
         }
         if (!keepAlive) {
             head.headers().set("Connection", "close");
         }
-        boolean sendsBody = hasBody && (request == null || !request.method().equals(HttpMethod.HEAD));
-        // In pieces, because Netty copies what it is given to direct memory, which the daemon's messengers need.
-        var body = new ChunkedStream(
-                new ByteArrayInputStream(sendsBody ? response.body() : new byte[0]), SEND_CHUNK_BYTES);
         channel.write(head).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-        channel.writeAndFlush(new HttpChunkedInput(body))
-                .addListener(result -> channel.eventLoop().execute(() -> sent(result.isSuccess(), keepAlive)));
+        return new Framing(sendsBody, keepAlive);
+    }
+
+    /**
+     * Sends a streamed response from the handler's thread, with one piece in memory at a time. If the stream fails, the
+     * connection is closed, so that the client does not take a part of the body for the whole.
+     */
+    private void stream(HttpServerResponse response, InputStream body) {
+        Runnable end = () -> sent(false, false);
+        try (body) {
+            Framing framing =
+                    channel.eventLoop().submit(() -> sendHead(response)).get(SEND_SECONDS, TimeUnit.SECONDS);
+            byte[] piece = new byte[STREAM_CHUNK_BYTES];
+            int count;
+            while (framing.sendsBody && (count = body.read(piece)) >= 0) {
+                channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(piece, 0, count)))
+                        .get(SEND_SECONDS, TimeUnit.SECONDS);
+            }
+            channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).get(SEND_SECONDS, TimeUnit.SECONDS);
+            end = () -> sent(true, framing.keepAlive);
+        } catch (IOException e) {
+            LOG.warn("a response to {} broke off: {}", client, e.getMessage());
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+            LOG.debug("{} has not taken its response: {}", client, e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            onEventLoop(end);
+        }
     }
 
     private void sent(boolean success, boolean keepAlive) {
@@ -341,6 +438,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         cancelDeadline();
+        abortUpload("the connection has ended");
         waiting.forEach(ReferenceCountUtil::release);
         waiting.clear();
         if (phase != Phase.HANDLING) { // A running handler keeps its slot, so clients that leave cannot start more.

@@ -1,5 +1,9 @@
 package io.spirula.common.admin.http;
 
+import java.io.InputStream;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,11 +14,53 @@ import org.jspecify.annotations.Nullable;
  * @param path the decoded path, which starts with a slash
  * @param query the text after the question mark as it was sent; empty if there is none
  * @param headers the headers' values; names are compared without regard to case
- * @param body the whole body
+ * @param body the whole body; empty if it is streamed
  * @param client the client's IP address
+ * @param stream the body while it arrives, if {@link HttpServer.Handler#streamsBody} asks for that; otherwise null
  */
 public record HttpServerRequest(
-        String method, String path, String query, Map<String, List<String>> headers, byte[] body, String client) {
+        String method,
+        String path,
+        String query,
+        Map<String, List<String>> headers,
+        byte[] body,
+        String client,
+        @Nullable InputStream stream) {
+    /** Creates a request whose body has arrived. */
+    public HttpServerRequest(
+            String method, String path, String query, Map<String, List<String>> headers, byte[] body, String client) {
+        this(method, path, query, headers, body, client, null);
+    }
+
+    /**
+     * Returns whether the request comes from a web page of another origin, for CSRF protection. Cookies ignore ports,
+     * so a page that another port of this host serves, such as an S3 bucket, could otherwise act with the user's
+     * session cookie.
+     */
+    public boolean isCrossOrigin() {
+        String site = header("Sec-Fetch-Site");
+        String origin = header("Origin");
+        return site == null
+                ? origin != null && !origin.endsWith("://" + header("Host"))
+                : !site.equals("same-origin") && !site.equals("none");
+    }
+
+    /**
+     * Decodes a query or a form. The last value of a repeated name counts.
+     *
+     * @throws IllegalArgumentException if an escape is malformed
+     */
+    public static Map<String, String> parameters(String query) {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (String pair : query.isEmpty() ? new String[0] : query.split("&")) {
+            int equals = pair.indexOf('=');
+            values.put(
+                    URLDecoder.decode(equals < 0 ? pair : pair.substring(0, equals), StandardCharsets.UTF_8),
+                    equals < 0 ? "" : URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
+        }
+        return values;
+    }
+
     /** Returns the first value of a header, or null if the request does not have it. */
     public @Nullable String header(String name) {
         List<String> values = headers.get(name);
