@@ -2,6 +2,7 @@ package io.spirula.mgr.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -18,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param arguments the values by their names
  * @param account the user; null if the route needs none
  * @param token the user's token, or an empty text
- * @param client the client's IP address
+ * @param request the request as it has arrived
  */
-record ApiCall(Map<String, JsonNode> arguments, @Nullable DashboardUser account, String token, String client) {
+record ApiCall(
+        Map<String, JsonNode> arguments, @Nullable DashboardUser account, String token, HttpServerRequest request) {
+    /** Returns the client's IP address. */
+    String client() {
+        return request.client();
+    }
+
     JsonNode get(String name) {
         return arguments.getOrDefault(name, MissingNode.getInstance());
     }
@@ -59,7 +66,7 @@ record ApiCall(Map<String, JsonNode> arguments, @Nullable DashboardUser account,
      * runs.
      */
     CommandInvocation.Caller caller() {
-        String address = client.replaceAll("%.*", ""); // An IPv6 address may name a network interface.
+        String address = client().replaceAll("%.*", ""); // An IPv6 address may name a network interface.
         return new CommandInvocation.Caller(
                 EntityName.client("dashboard." + user().username()),
                 new EntityId(EntityType.CLIENT, 0),

@@ -2,6 +2,7 @@ package io.spirula.mgr.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.console.s3.ProxyRoute;
 import io.spirula.mgr.dashboard.account.Role;
 import java.util.HashMap;
 import java.util.List;
@@ -65,13 +66,18 @@ record ApiRoute(
 
     /** Returns whether requests to this route carry their arguments in a JSON body instead of the query string. */
     boolean hasBody() {
-        return method.equals("POST") || method.equals("PUT");
+        return !isProxy() && (method.equals("POST") || method.equals("PUT"));
+    }
+
+    /** Returns whether the S3 proxy serves the route. Bodies and statuses are then those of the gateway's APIs. */
+    boolean isProxy() {
+        return ProxyRoute.ALL.stream().anyMatch(route -> route.path().equals(path));
     }
 
     /** Returns the HTTP status of a successful response, the same as in Ceph's dashboard. */
     int status() {
         return switch (method) {
-            case "POST" -> path.equals("/api/command") ? 200 : 201;
+            case "POST" -> path.equals("/api/command") || isProxy() ? 200 : 201;
             case "DELETE" -> 204;
             default -> 200;
         };

@@ -10,6 +10,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.console.ConsoleSite;
+import io.spirula.console.s3.S3Proxy;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
@@ -48,6 +49,7 @@ public final class DashboardModule implements ManagerModule {
     private final HostInventory hosts;
     private final MetricsHistory history = new MetricsHistory();
     private @Nullable HttpServer server;
+    private @Nullable S3Proxy proxy;
     private @Nullable DashboardServerSettings applied;
     /**
      * The last logged error from starting the HTTP server, or an empty string. The same error is not logged twice in a
@@ -84,6 +86,7 @@ public final class DashboardModule implements ManagerModule {
         CommandCatalog commands = manager.catalog();
         new DashboardUserCommands(accounts, reactor.clock()).register(commands);
         certificates.register(commands);
+        RgwConnection.register(commands, store);
     }
 
     /** Starts, restarts or stops the HTTP server so that it matches the module's settings, and publishes its URL. */
@@ -160,6 +163,8 @@ public final class DashboardModule implements ManagerModule {
         new PoolRoutes(access, pgMap, balance).register(routes);
         new FsRoutes(access, new FsStatusCommand(cluster, pgMap, reports.mdsCounters())).register(routes);
         new RgwRoutes(access, reports.services()).register(routes);
+        proxy = new S3Proxy(reactor.clock());
+        new RgwProxyRoutes(access, store, proxy, settings.tls()).register(routes);
         new HostAndConfigRoutes(access, hosts).register(routes);
         new UpstreamUiRoutes(access).register(routes);
         OpenApiDocument.register(routes);
@@ -185,6 +190,10 @@ public final class DashboardModule implements ManagerModule {
         if (server != null) {
             server.close();
         }
+        if (proxy != null) {
+            proxy.close();
+        }
+        proxy = null;
         server = null;
         applied = null;
         uri = "";

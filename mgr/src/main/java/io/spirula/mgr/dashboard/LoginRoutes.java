@@ -6,9 +6,9 @@ import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Clock;
+import io.spirula.console.FailedLoginLimiter;
 import io.spirula.mgr.dashboard.account.DashboardUser;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
-import io.spirula.mgr.dashboard.account.FailedLoginLimiter;
 import java.util.concurrent.Semaphore;
 
 /** The REST endpoints for logging in and out. Source: dashboard/controllers/auth.py. */

@@ -13,12 +13,10 @@ import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.json.Jackson;
 import io.spirula.console.ConsoleSite;
+import io.spirula.console.s3.ProxyRoute;
 import io.spirula.mgr.dashboard.account.DashboardUser;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,6 +56,11 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToM
                     .build());
 
     @Override
+    public boolean streamsBody(String method, String path) {
+        return ProxyRoute.streamsBody(method, path);
+    }
+
+    @Override
     public HttpServerResponse handle(HttpServerRequest request) {
         if (!request.path().startsWith("/api/") && !request.path().startsWith("/ui-api/")) {
             return site.handle(request);
@@ -94,21 +97,8 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToM
         return wrongMethod.response().with("Allow", String.join(", ", allowed));
     }
 
-    /**
-     * Returns whether a request comes from a web page of another origin, for CSRF protection. Cookies ignore ports, so
-     * a page that another port of this host serves, such as an S3 bucket, could otherwise act with the user's session
-     * cookie.
-     */
-    static boolean isCrossOrigin(HttpServerRequest request) {
-        String site = request.header("Sec-Fetch-Site");
-        String origin = request.header("Origin");
-        return site == null
-                ? origin != null && !origin.endsWith("://" + request.header("Host"))
-                : !site.equals("same-origin") && !site.equals("none");
-    }
-
     private HttpServerResponse answer(HttpServerRequest request, ApiRoute route, Map<String, String> path) {
-        if (route.isChange() && isCrossOrigin(request)) {
+        if (route.isChange() && request.isCrossOrigin()) {
             throw new ApiError(403, "forbidden", "pages of other sites may not change anything");
         }
         String token = token(request);
@@ -119,13 +109,12 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToM
         }
         var scope = route.access().scope();
         if (account != null && scope != null && !account.allows(scope, route.isChange())) {
-            manager.denied(
-                    new ApiCall(Map.of(), account, token, request.client()), route.method() + " " + route.path());
+            manager.denied(new ApiCall(Map.of(), account, token, request), route.method() + " " + route.path());
             String action = route.isChange() ? "change " : "read ";
             throw new ApiError(403, "forbidden", account.username() + " may not " + action + scope);
         }
         Map<String, JsonNode> arguments = route.arguments(path, query(request.query()), body(request, route));
-        Object value = route.answer().to(new ApiCall(arguments, account, token, request.client()));
+        Object value = route.answer().to(new ApiCall(arguments, account, token, request));
         if (value instanceof HttpServerResponse response) {
             return response.with("Cache-Control", "no-store");
         }
@@ -169,25 +158,15 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToM
     }
 
     private static Map<String, String> query(String query) {
-        Map<String, String> values = new HashMap<>();
-        for (String pair : query.isEmpty() ? new String[0] : query.split("&")) {
-            int equals = pair.indexOf('=');
-            String name = equals < 0 ? pair : pair.substring(0, equals);
-            try {
-                values.put(decoded(name), equals < 0 ? "" : decoded(pair.substring(equals + 1)));
-            } catch (IllegalArgumentException e) {
-                throw ApiError.badRequest("the query is not correctly encoded: " + pair);
-            }
+        try {
+            return HttpServerRequest.parameters(query);
+        } catch (IllegalArgumentException e) {
+            throw ApiError.badRequest("the query is not correctly encoded");
         }
-        return values;
-    }
-
-    private static String decoded(String text) {
-        return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 
     static ObjectNode body(HttpServerRequest request, ApiRoute route) {
-        if (!route.isChange() || request.body().length == 0) {
+        if (!route.isChange() || route.isProxy() || request.body().length == 0) {
             return Jackson.mapper().createObjectNode();
         }
         String type = request.header("Content-Type");

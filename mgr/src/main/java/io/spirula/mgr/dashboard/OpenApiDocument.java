@@ -74,6 +74,9 @@ final class OpenApiDocument {
             Json content = Json.object().put("application/json", Json.object().put("schema", schema));
             json.put("requestBody", Json.object().put("required", true).put("content", content));
         }
+        if (route.isProxy() && route.isChange() && !route.method().equals("DELETE")) {
+            json.put("requestBody", Json.object().put("content", Json.object().put("*/*", Json.object())));
+        }
         json.put("security", route.access().login() ? List.of(Json.object().put("token", List.of())) : List.of());
         return json.put("responses", responses(route));
     }
@@ -87,7 +90,9 @@ final class OpenApiDocument {
                     .put("401", Json.object().put("description", "no valid token"))
                     .put("403", Json.object().put("description", "the user may not do this"));
         }
-        return responses;
+        return route.isProxy()
+                ? responses.put("default", Json.object().put("description", "the gateway's response"))
+                : responses;
     }
 
     private static Json schema(RouteParameter p) {

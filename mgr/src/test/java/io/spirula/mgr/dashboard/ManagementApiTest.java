@@ -33,7 +33,7 @@ class ManagementApiTest {
         }
         HttpServerRequest request =
                 new HttpServerRequest("POST", "/api/auth/logout", "", headers, new byte[0], "192.0.2.1");
-        assertEquals(isForeign, ManagementApi.isCrossOrigin(request));
+        assertEquals(isForeign, request.isCrossOrigin());
     }
 
     @Test

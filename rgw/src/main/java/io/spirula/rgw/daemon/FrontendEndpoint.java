@@ -1,7 +1,9 @@
 package io.spirula.rgw.daemon;
 
 import io.spirula.common.config.ConfigException;
+import io.spirula.rgw.http.TlsCertificate;
 import java.io.File;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +67,20 @@ record FrontendEndpoint(
             throw new ConfigException("rgw_frontends: '" + option + "' names no port and no endpoint");
         }
         return all;
+    }
+
+    /** Reads the certificate and its key. Returns null for an endpoint without TLS. */
+    @Nullable
+    TlsCertificate readCertificate() throws IOException {
+        return certificates == null || key == null ? null : TlsCertificate.read(certificates, key);
+    }
+
+    /** Returns the URL by which this host reaches a port at the endpoint's address. */
+    String url(int port) {
+        String host = address.getAddress() == null || address.getAddress().isAnyLocalAddress()
+                ? "127.0.0.1"
+                : address.getHostString();
+        return (certificates == null ? "http://" : "https://") + host + ":" + port;
     }
 
     private static int port(String text, String option) {

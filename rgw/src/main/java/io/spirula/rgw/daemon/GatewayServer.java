@@ -1,15 +1,20 @@
 package io.spirula.rgw.daemon;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.auth.Authenticator;
+import io.spirula.rgw.console.ConsoleEntrance;
+import io.spirula.rgw.console.ConsoleSettings;
+import io.spirula.rgw.console.GatewayConsole;
 import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.ConnectionAdmission;
 import io.spirula.rgw.http.HttpFrontend;
+import io.spirula.rgw.http.HttpHandler;
 import io.spirula.rgw.http.PeerZoneHttpClient;
 import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.http.WebhookClient;
@@ -20,6 +25,7 @@ import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
+import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.store.GatewayStore;
@@ -29,7 +35,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +83,9 @@ public final class GatewayServer implements AutoCloseable {
     private final List<HttpFrontend> frontends = new ArrayList<>();
     private final ConnectionAdmission connections;
     private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
+    private final S3ServiceOptions options;
+    private @Nullable GatewayConsole console;
+    private @Nullable HttpServer consoleServer;
     private volatile boolean closed;
 
     private GatewayServer(
@@ -85,6 +97,7 @@ public final class GatewayServer implements AutoCloseable {
         this.site = site;
         this.otherZones = otherZones;
         this.gateway = site.gateway();
+        options = settings.service();
         workers = new WorkerThreads(reactor);
         connections = new ConnectionAdmission(limits(), reactor.clock());
         gateway.shareHeap(reactors.size());
@@ -207,17 +220,49 @@ public final class GatewayServer implements AutoCloseable {
 
     /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */
     public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate) throws IOException {
+        return listen(address, certificate, UnaryOperator.identity());
+    }
+
+    /**
+     * Starts to serve the web console on an address, with TLS if there is a certificate. Returns the port.
+     *
+     * @param s3Port a port that serves S3, with TLS if the console has it
+     * @param s3Url the URL for shared links; null for the host name that a browser uses, with {@code s3Port}
+     */
+    public int listenForConsole(
+            InetSocketAddress address, @Nullable TlsCertificate certificate, int s3Port, @Nullable URI s3Url)
+            throws IOException {
+        String secret = gateway.newAccessKey().secretKey();
+        int port = listen(
+                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
+                null,
+                router -> new ConsoleEntrance(secret, router));
+        URI entrance = URI.create("http://127.0.0.1:" + port);
+        var settings = new ConsoleSettings(certificate != null, s3Port, s3Url, entrance, secret, options);
+        console = new GatewayConsole(gateway, reactor, new SecureRandom(), settings);
+        consoleServer =
+                HttpServer.listenWithEngines(address, certificate == null ? null : certificate::newEngine, console);
+        keepReloading(certificate, consoleServer.address());
+        return consoleServer.address().getPort();
+    }
+
+    private int listen(InetSocketAddress address, @Nullable TlsCertificate certificate, UnaryOperator<HttpHandler> wrap)
+            throws IOException {
         List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
-        routers.forEach((own, router) -> handlers.add(new HttpFrontend.ReactorHandler(own, router)));
+        routers.forEach((own, router) -> handlers.add(new HttpFrontend.ReactorHandler(own, wrap.apply(router))));
         HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, connections);
         frontends.add(frontend);
+        keepReloading(certificate, address);
+        return frontend.port();
+    }
+
+    private void keepReloading(@Nullable TlsCertificate certificate, InetSocketAddress address) {
         if (certificate != null) {
             repeat(
                     "reload the certificate of " + address,
                     CERTIFICATE_PAUSE,
                     () -> workers.run(() -> reload(certificate, address)));
         }
-        return frontend.port();
     }
 
     private static void reload(TlsCertificate certificate, InetSocketAddress address) {
@@ -270,6 +315,12 @@ public final class GatewayServer implements AutoCloseable {
     public void close() {
         closed = true;
         timers.values().forEach(Reactor.Timer::cancel);
+        if (consoleServer != null) {
+            consoleServer.close();
+        }
+        if (console != null) {
+            console.close();
+        }
         frontends.forEach(HttpFrontend::close);
         reactor.execute(kafka::close);
         site.close();

@@ -2,6 +2,8 @@ package io.spirula.rgw.daemon;
 
 import static io.spirula.common.config.ClientConf.MON_HOST;
 import static io.spirula.common.config.GlobalConf.ADMIN_SOCKET;
+import static io.spirula.common.config.RgwConf.RGW_CONSOLE_PORT;
+import static io.spirula.common.config.RgwConf.RGW_CONSOLE_S3_URL;
 import static io.spirula.common.config.RgwConf.RGW_ENABLE_OPS_LOG;
 import static io.spirula.common.config.RgwConf.RGW_FRONTENDS;
 import static io.spirula.common.config.RgwConf.RGW_MAX_OBJS_PER_SHARD;
@@ -31,12 +33,12 @@ import io.spirula.common.metrics.text.MetricType;
 import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityType;
+import io.spirula.console.s3.GatewayEndpoint;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
@@ -46,6 +48,7 @@ import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.zone.RealmMembership;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -312,10 +315,14 @@ public final class RgwMain {
             for (FrontendEndpoint endpoint : endpoints) {
                 urls.add(listen(gateway, endpoint));
             }
+            String console = serveConsole(gateway, endpoints, urls);
             LOG.info("reactors: {}, connection limit: {}", all.size(), gateway.maxConnections());
             LOG.info("serving S3 on {}", String.join(" ", urls));
             if (key != null) {
                 System.out.println("S3 endpoint  " + String.join(" ", urls));
+                if (console != null) {
+                    System.out.println("console      " + console);
+                }
                 System.out.println("access key   " + key.accessKey());
                 if (generates) { // The output often goes to the log of a service or a container.
                     System.out.println("secret key   " + key.secretKey());
@@ -388,18 +395,38 @@ public final class RgwMain {
     }
 
     private static String listen(GatewayServer gateway, FrontendEndpoint endpoint) {
-        InetSocketAddress address = endpoint.address();
         try {
-            TlsCertificate certificate = endpoint.certificates() == null || endpoint.key() == null
-                    ? null
-                    : TlsCertificate.read(endpoint.certificates(), endpoint.key());
-            int port = gateway.listen(address, certificate);
-            String host = address.getAddress() == null || address.getAddress().isAnyLocalAddress()
-                    ? "127.0.0.1"
-                    : address.getHostString();
-            return (certificate == null ? "http://" : "https://") + host + ":" + port;
+            return endpoint.url(gateway.listen(endpoint.address(), endpoint.readCertificate()));
         } catch (IOException e) {
             throw new ConfigException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Starts the console at the address of the first endpoint with TLS, or else of the first of all. Returns its URL,
+     * or null if the gateway has no console.
+     */
+    private @Nullable String serveConsole(GatewayServer gateway, List<FrontendEndpoint> endpoints, List<String> urls) {
+        int port = Math.toIntExact(config.get(RGW_CONSOLE_PORT));
+        if (port < 0) {
+            return null;
+        }
+        FrontendEndpoint s3 = endpoints.stream()
+                .filter(endpoint -> endpoint.certificates() != null)
+                .findFirst()
+                .orElse(endpoints.getFirst());
+        int s3Port = Integer.parseInt(urls.get(endpoints.indexOf(s3)).replaceFirst(".*:", ""));
+        String given = config.get(RGW_CONSOLE_S3_URL);
+        try {
+            URI s3Url = given.isEmpty() ? null : GatewayEndpoint.parseUrl(given);
+            var address = new InetSocketAddress(s3.address().getAddress(), port);
+            String url = s3.url(gateway.listenForConsole(address, s3.readCertificate(), s3Port, s3Url));
+            LOG.info("serving the console on {}", url);
+            return url;
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("rgw_console_s3_url: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new ConfigException("cannot serve the console on port " + port + ": " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.spirula.rgw.http;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509KeyManager;
 
 /** A server's certificate chain with its private key. */
@@ -83,6 +85,11 @@ public final class TlsCertificate {
         } catch (IOException e) {
             throw new IOException("cannot read " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the TLS engine for a new connection, with the latest certificate. */
+    public SSLEngine newEngine() {
+        return context.newEngine(ByteBufAllocator.DEFAULT);
     }
 
     SslContext context() {

@@ -28,7 +28,7 @@ public record TrustedProxyHeaders(boolean https, String addressHeader) {
     }
 
     /** Returns the request with the client's address and TLS state taken from the proxy's forwarding headers. */
-    Request original(Request request) {
+    public Request original(Request request) {
         if (equals(NONE)) {
             return request;
         }

@@ -65,6 +65,8 @@ record HelpAndVersionOptions(EntityType type, PrintStream out, PrintStream err) 
               --access-key KEY --secret-key KEY
                                 with --standalone: the root user's keys (default: RGW_ACCESS_KEY and
                                 RGW_SECRET_KEY of the environment, or random ones, which it prints)
+              --rgw-console-port PORT
+                                serve the web console on this port, such as 9001 (default: none)
               --if-empty create|fail
                                 with --standalone: what to do if DIR has no store (default: create)
             """;

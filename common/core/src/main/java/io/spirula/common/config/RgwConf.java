@@ -22,6 +22,14 @@ public final class RgwConf {
                     "rgw_bucket_default_quota_max_size", INT, -1)
             .services("rgw")
             .about("quota of bytes for each bucket of a new user; negative for none");
+    public static final Setting<Long> RGW_CONSOLE_PORT = ALL.integer("rgw_console_port", INT, -1)
+            .min("-1")
+            .max("65535")
+            .services("rgw")
+            .about("port of the gateway's web console; 0 for any, -1 for none");
+    public static final Setting<String> RGW_CONSOLE_S3_URL = ALL.text("rgw_console_s3_url", "")
+            .services("rgw")
+            .about("public URL of the gateway, for the links that its console shares");
     public static final Setting<String> RGW_CORS_DEFAULT_ORIGINS = ALL.text("rgw_cors_default_origins", "")
             .services("rgw")
             .about("origins of web pages that may use buckets without a CORS configuration");

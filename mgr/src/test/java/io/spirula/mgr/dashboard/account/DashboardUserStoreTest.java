@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.spirula.console.FailedLoginLimiter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.spirula.mgr.dashboard.account;
+package io.spirula.console;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,0 +1,157 @@
+package io.spirula.console.s3;
+
+import static io.spirula.console.s3.ProxyException.require;
+
+import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.aws.AwsRequestSigner;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A request to the gateway before it is signed. The proxy builds its path and query from decoded and checked parts, so
+ * that the gateway cannot read another operation from them than the proxy has permitted and audited.
+ *
+ * @param path the percent-encoded path
+ * @param key the object's key; empty if the request addresses no object
+ * @param parameters the decoded query, or the form of an IAM request
+ */
+record GatewayRequest(
+        ProxyRoute route,
+        String method,
+        String path,
+        String key,
+        Map<String, String> parameters,
+        Map<String, String> headers) {
+    private static final Pattern BUCKET = Pattern.compile("(\\w{0,255}:)?\\w[\\w.-]{0,254}");
+    /** The headers that pass from the browser to S3. Cookies, tokens and forwarding headers do not. */
+    private static final Pattern PASSED = Pattern.compile(
+            "x-amz-(?!date$|content-sha256$|security-token$).+|range|if-(match|none-match|range)|content-(type|md5)");
+
+    /** Other parameters let GET change something, such as {@code fix}, or change the format of the secret keys. */
+    private static final Set<String> ADMIN_READ =
+            Set.of("bucket", "list", "marker", "max-entries", "quota", "quota-type", "stats", "tenant", "uid");
+
+    private static final Pattern IAM_READ = Pattern.compile("(Get|List)[A-Za-z]*Polic[A-Za-z]+");
+    private static final Pattern SECRET = Pattern.compile("(?i)secret|password|token|signature");
+    private static final int PARAMETERS_MAX = 100;
+    private static final int AUDITED_VALUE_CHARS_MAX = 200;
+
+    static GatewayRequest s3(HttpServerRequest request, Map<String, String> arguments, GatewayEndpoint gateway) {
+        String bucket = arguments.getOrDefault("bucket", "");
+        String key = arguments.getOrDefault("key", "");
+        boolean listsBuckets =
+                bucket.isEmpty() && key.isEmpty() && request.method().equals("GET");
+        Map<String, String> headers = new TreeMap<>();
+        request.headers().forEach((written, values) -> {
+            String name = written.toLowerCase(Locale.ROOT);
+            if (PASSED.matcher(name).matches()) {
+                headers.put(name, String.join(",", values));
+            }
+        });
+        for (String name : ProxyResponses.STORED_HEADERS) {
+            String value = request.header(ProxyResponses.STORED_PREFIX + name);
+            if (value != null) {
+                headers.put(name, value);
+            }
+        }
+        String path = listsBuckets ? "/" : path(bucket, key, gateway);
+        return new GatewayRequest(ProxyRoute.S3, request.method(), path, key, query(arguments), headers);
+    }
+
+    static GatewayRequest admin(HttpServerRequest request, Map<String, String> arguments, GatewayEndpoint gateway) {
+        String resource = arguments.getOrDefault("resource", "");
+        require(Set.of("user", "bucket", "sync").contains(resource), "'resource' is user, bucket or sync");
+        require(!gateway.adminEntry().isEmpty(), "the gateway has no Admin Ops API");
+        require(request.body().length == 0, "the parameters belong in 'query', not in a body");
+        Map<String, String> query = query(arguments);
+        boolean reads = isRead(request);
+        require(!reads || ADMIN_READ.containsAll(query.keySet()), "GET takes only " + new TreeSet<>(ADMIN_READ));
+        String path = "/" + gateway.adminEntry() + "/" + resource;
+        return new GatewayRequest(ProxyRoute.ADMIN, reads ? "GET" : request.method(), path, "", query, Map.of());
+    }
+
+    static GatewayRequest iam(HttpServerRequest request, Map<String, String> arguments) {
+        String action = arguments.getOrDefault("action", "");
+        require(!isRead(request) || IAM_READ.matcher(action).matches(), "this action needs the method POST");
+        Map<String, String> form = new LinkedHashMap<>(Map.of("Action", action));
+        form.putAll(query(arguments));
+        form.putAll(decode(new String(request.body(), StandardCharsets.UTF_8)));
+        require(action.equals(form.get("Action")), "only 'action' may name the action");
+        return new GatewayRequest(
+                ProxyRoute.IAM, "POST", "/", "", form, Map.of("content-type", "application/x-www-form-urlencoded"));
+    }
+
+    static boolean isRead(HttpServerRequest request) {
+        return request.method().equals("GET") || request.method().equals("HEAD");
+    }
+
+    /**
+     * Returns the path of a bucket or an object. Slashes are encoded in keys that a client or proxy would normalize.
+     */
+    static String path(String bucket, String key, GatewayEndpoint gateway) {
+        require(
+                BUCKET.matcher(bucket).matches() && !bucket.equals(gateway.adminEntry()),
+                "the bucket's name is not valid");
+        boolean isNormal = Stream.of("//", "/./", "/../").noneMatch(("/" + key + "/")::contains);
+        return "/" + encode(bucket) + (key.isEmpty() ? "" : "/")
+                + (isNormal ? encode(key).replace("%2F", "/") : encode(key));
+    }
+
+    private static Map<String, String> query(Map<String, String> arguments) {
+        return decode(arguments.getOrDefault("query", ""));
+    }
+
+    static Map<String, String> decode(String query) {
+        require(query.chars().filter(c -> c == '&').count() < PARAMETERS_MAX, "there are too many parameters");
+        try {
+            return HttpServerRequest.parameters(query);
+        } catch (IllegalArgumentException e) {
+            throw ProxyException.badRequest("the query is not correctly encoded");
+        }
+    }
+
+    static String encode(String text) {
+        return AwsRequestSigner.encode(text, StandardCharsets.UTF_8);
+    }
+
+    /** Returns the parameters as a query or a form. */
+    String encodedParameters() {
+        return parameters.entrySet().stream()
+                .map(each -> encode(each.getKey()) + "=" + encode(each.getValue()))
+                .collect(Collectors.joining("&"));
+    }
+
+    boolean isDownload() {
+        return method.equals("GET") && !key.isEmpty();
+    }
+
+    /** Returns whether the request uploads a part, which changes no object until its upload is completed. */
+    boolean isPart() {
+        return method.equals("PUT") && !key.isEmpty() && parameters.keySet().equals(Set.of("partNumber", "uploadId"));
+    }
+
+    /** Describes the request for the audit log, in printable ASCII and without secrets. */
+    @Override
+    public String toString() {
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        parameters.forEach((name, value) -> query.add(audited(name)
+                + (value.isEmpty() ? "" : "=" + (SECRET.matcher(name).find() ? "*" : audited(value)))));
+        String source = headers.get("x-amz-copy-source");
+        return method + " " + path + query + (source == null ? "" : " from " + source.replaceAll("[^!-~]", "?"));
+    }
+
+    private static String audited(String text) {
+        return text.length() > AUDITED_VALUE_CHARS_MAX
+                ? encode(text.substring(0, AUDITED_VALUE_CHARS_MAX)) + "..."
+                : encode(text);
+    }
+}

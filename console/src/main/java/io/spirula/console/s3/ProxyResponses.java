@@ -1,0 +1,83 @@
+package io.spirula.console.s3;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.json.Jackson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Makes the gateway's responses safe for the console's origin. Tenants choose the contents and the headers of objects,
+ * so a browser must never take one for a page, a script or a style sheet of the console.
+ */
+final class ProxyResponses {
+    /** The headers that are stored with an object, and that would take effect in a browser under their own names. */
+    static final List<String> STORED_HEADERS = List.of(
+            "cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires");
+
+    /** The prefix of {@link #STORED_HEADERS} between the browser and the proxy, in both directions. */
+    static final String STORED_PREFIX = "x-object-";
+
+    private static final Pattern PASSED =
+            Pattern.compile("x-amz-.+|accept-ranges|content-length|content-range|etag|last-modified");
+    /** The media types that cannot contain scripts. SVG and PDF can. */
+    private static final Pattern INERT =
+            Pattern.compile("image/(avif|bmp|gif|jpeg|png|webp)|audio/(flac|mp4|mpeg|ogg|wav)|video/(mp4|webm)");
+
+    private static final int USER_DOCUMENT_BYTES_MAX = 1 << 20;
+
+    private ProxyResponses() {}
+
+    /** Returns a response that streams the gateway's. */
+    static HttpServerResponse streamed(GatewayRequest request, HttpResponse<InputStream> response) {
+        Map<String, String> headers = new TreeMap<>();
+        response.headers().map().forEach((written, values) -> {
+            String name = written.toLowerCase(Locale.ROOT);
+            if (PASSED.matcher(name).matches()) {
+                headers.put(name, values.getFirst());
+            } else if (STORED_HEADERS.contains(name)) {
+                headers.put(STORED_PREFIX + name, values.getFirst());
+            }
+        });
+        if (request.isDownload() && response.statusCode() < 300) {
+            String type = response.headers().firstValue("content-type").orElse("");
+            headers.put("Content-Type", INERT.matcher(type).matches() ? type : "application/octet-stream");
+            headers.put("Content-Disposition", attachment(request.key()));
+        } else {
+            headers.put("Content-Type", "text/plain; charset=utf-8");
+        }
+        return new HttpServerResponse(response.statusCode(), headers, new byte[0], response.body());
+    }
+
+    /** Returns the Content-Disposition that saves an object under the last segment of its key. */
+    static String attachment(String key) {
+        return "attachment; filename*=UTF-8''" + GatewayRequest.encode(key.substring(key.lastIndexOf('/') + 1));
+    }
+
+    /** Returns a document of the Admin Ops API without its secret keys. */
+    static HttpServerResponse withoutSecrets(HttpResponse<InputStream> response) throws IOException {
+        try (InputStream body = response.body()) {
+            JsonNode document = Jackson.mapper().readTree(body.readNBytes(USER_DOCUMENT_BYTES_MAX));
+            document.findParents("secret_key").forEach(key -> ((ObjectNode) key).remove("secret_key"));
+            return HttpServerResponse.of(response.statusCode(), "application/json", document.toString());
+        } catch (JsonProcessingException e) {
+            throw new IOException("its answer with status " + response.statusCode() + " is not JSON of up to 1 MiB", e);
+        }
+    }
+
+    /** Adds the headers that keep a response from running, from being cached, and from pages of other origins. */
+    static HttpServerResponse confined(HttpServerResponse response) {
+        return response.with("Content-Security-Policy", "sandbox; default-src 'none'; frame-ancestors 'none'")
+                .with("X-Content-Type-Options", "nosniff")
+                .with("Cross-Origin-Resource-Policy", "same-origin")
+                .with("Cache-Control", "no-store");
+    }
+}

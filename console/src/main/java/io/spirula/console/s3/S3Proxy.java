@@ -1,0 +1,142 @@
+package io.spirula.console.s3;
+
+import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.aws.AwsRequestSigner;
+import io.spirula.common.command.Json;
+import io.spirula.common.env.Clock;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Serves the {@link ProxyRoute}s for logged-in users. The data of objects is streamed in both directions, so a transfer
+ * of any size holds a few hundred KiB. Any thread may use the proxy.
+ */
+public final class S3Proxy implements AutoCloseable {
+    private static final Pattern DELETED_KEY = Pattern.compile("<Key>([^<]{1,1024})");
+    private static final int AUDITED_CHARS_MAX = 3500;
+
+    private final Clock clock;
+    private final GatewayClient client;
+
+    public S3Proxy(Clock clock) {
+        this.clock = clock;
+        client = new GatewayClient(clock);
+    }
+
+    /**
+     * Answers a request, and blocks until the gateway has begun its response. The gateway's errors pass as they are;
+     * the proxy's own have the format of the management API.
+     */
+    public HttpServerResponse handle(HttpServerRequest request, GatewayEndpoint gateway, ProxyCaller caller) {
+        try {
+            return ProxyResponses.confined(route(request, gateway, caller));
+        } catch (ProxyException e) {
+            return ProxyResponses.confined(e.response());
+        }
+    }
+
+    private HttpServerResponse route(HttpServerRequest request, GatewayEndpoint gateway, ProxyCaller caller) {
+        if (request.isCrossOrigin()) {
+            throw new ProxyException(403, "forbidden", "pages of other sites may not use the gateway");
+        }
+        ProxyRoute route = ProxyRoute.of(request);
+        Map<String, String> arguments = route.arguments(request);
+        boolean changes = !GatewayRequest.isRead(request);
+        if (changes) {
+            requireFullAccess(caller, request.method() + " " + route.path());
+        }
+        if (route.equals(ProxyRoute.SHARE)) {
+            return share(arguments, gateway, caller);
+        }
+        GatewayRequest forwarded = route.equals(ProxyRoute.S3)
+                ? GatewayRequest.s3(request, arguments, gateway)
+                : route.equals(ProxyRoute.ADMIN)
+                        ? GatewayRequest.admin(request, arguments, gateway)
+                        : GatewayRequest.iam(request, arguments);
+        if (forwarded.isDownload()) {
+            requireFullAccess(caller, forwarded.toString());
+        }
+        String outcome = "no answer";
+        try {
+            HttpResponse<InputStream> response = client.send(gateway, caller, forwarded, request);
+            outcome = "status " + response.statusCode();
+            return !changes && "user".equals(arguments.get("resource"))
+                    ? ProxyResponses.withoutSecrets(response)
+                    : ProxyResponses.streamed(forwarded, response);
+        } catch (IOException e) {
+            throw new ProxyException(
+                    502,
+                    "bad_gateway",
+                    "the request to the gateway " + gateway.url() + " has failed: " + e.getMessage());
+        } finally {
+            if (changes && !forwarded.isPart()) {
+                audit(caller, forwarded + deletedKeys(forwarded, request), outcome);
+            }
+        }
+    }
+
+    private static void requireFullAccess(ProxyCaller caller, String request) {
+        if (caller.readOnly()) {
+            audit(caller, request, "access denied");
+            throw new ProxyException(403, "forbidden", "a read-only role may read only settings and listings");
+        }
+    }
+
+    private static void audit(ProxyCaller caller, String request, String outcome) {
+        String shown = request.length() > AUDITED_CHARS_MAX ? request.substring(0, AUDITED_CHARS_MAX) + "..." : request;
+        caller.audit().accept("rgw " + shown + ": " + outcome);
+    }
+
+    /** Describes the keys in the body of DeleteObjects. Returns an empty text for other requests. */
+    private static String deletedKeys(GatewayRequest forwarded, HttpServerRequest request) {
+        if (!forwarded.parameters().containsKey("delete")) {
+            return "";
+        }
+        List<String> keys = DELETED_KEY
+                .matcher(new String(request.body(), StandardCharsets.UTF_8))
+                .results()
+                .map(key -> GatewayRequest.encode(key.group(1)).replace("%2F", "/"))
+                .toList();
+        return " of " + keys.size() + " keys " + keys;
+    }
+
+    private HttpServerResponse share(Map<String, String> arguments, GatewayEndpoint gateway, ProxyCaller caller) {
+        String key = arguments.getOrDefault("key", "");
+        ProxyException.require(!Set.of("", ".", "..").contains(key), "browsers cannot follow a link to this key");
+        String text = arguments.getOrDefault("seconds", "");
+        long seconds = text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
+        long most = AwsRequestSigner.VALIDITY_MAX.toSeconds();
+        ProxyException.require(seconds >= 1 && seconds <= most, "'seconds' is a number from 1 to " + most);
+        String path = GatewayRequest.path(arguments.getOrDefault("bucket", ""), key, gateway);
+        String version = arguments.getOrDefault("version_id", "");
+        URI object = URI.create(gateway.publicUrl() + path + "?response-content-disposition="
+                + GatewayRequest.encode(ProxyResponses.attachment(key))
+                + (version.isEmpty() ? "" : "&versionId=" + GatewayRequest.encode(version)));
+        Instant now = clock.now();
+        URI link = new AwsRequestSigner(caller.credentials(), GatewayClient.REGION, "s3")
+                .presign("GET", object, Duration.ofSeconds(seconds), now);
+        Instant expires = Collections.min(List.of(now.plusSeconds(seconds), caller.credentialsExpire()))
+                .truncatedTo(ChronoUnit.SECONDS);
+        audit(caller, "share " + path, "until " + expires);
+        return HttpServerResponse.json(
+                200, Json.object().put("url", link.toString()).put("expires", expires.toString()));
+    }
+
+    /** Ends the requests in flight. */
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,25 @@
+package io.spirula.rgw.console;
+
+import io.spirula.common.aws.Hmac;
+import io.spirula.rgw.http.HttpHandler;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.s3.TrustedProxyHeaders;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The gateway's private port for its console. The console's requests arrive from the loopback address without TLS, and
+ * name the browser's address and transport in forwarding headers, which policies and logs then see. Other processes of
+ * the host could forge these headers, so each request must have a secret that only this process knows.
+ */
+public record ConsoleEntrance(String secret, HttpHandler gateway) implements HttpHandler {
+    static final String SECRET_HEADER = "x-console-secret";
+    private static final TrustedProxyHeaders FORWARDED = new TrustedProxyHeaders(true, "x-forwarded-for");
+
+    @Override
+    public CompletableFuture<Response> handle(Request request) {
+        return Hmac.same(secret, request.headers().get(SECRET_HEADER, ""))
+                ? gateway.handle(FORWARDED.original(request))
+                : CompletableFuture.completedFuture(Response.of(403));
+    }
+}
