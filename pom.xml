@@ -61,6 +61,7 @@
     <lz4.version>1.14.1</lz4.version>
     <jackson.version>2.22.0</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <nimbus.version>10.10</nimbus.version>
     <re2j.version>1.8</re2j.version>
     <hash4j.version>0.31.0</hash4j.version>
     <kafka.version>4.4.0</kafka.version>
@@ -105,6 +106,7 @@
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
       <!-- The gateway does not compress its records, so it needs none of the compressors. -->

@@ -101,6 +101,7 @@ for jar in $jars; do
     daemon/ceph-mon/* | daemon/radosgw*) ;;
     */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large, and only these two daemons need them.
     */bootstrap-* | */marked-* | */preact-* | */uplot-*) continue ;; # Only these two daemons serve the console.
+    */nimbus-jose-jwt-*) continue ;; # Only these two daemons verify the tokens of identity providers.
   esac
   case $kind/$cache/$jar in
     daemon/radosgw*) ;;

@@ -46,7 +46,7 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
                     quota(config, RGW_BUCKET_DEFAULT_QUOTA_MAX_SIZE, RGW_BUCKET_DEFAULT_QUOTA_MAX_OBJECTS));
         }
 
-        User newUser(String id, String displayName) {
+        public User newUser(String id, String displayName) {
             return new User(id, displayName)
                     .withMaxBuckets(maxBuckets)
                     .withSetting(Quota.OF_USER, userQuota.enabled() ? userQuota.text() : null)

@@ -38,9 +38,7 @@ public record AllowedNotificationEndpoints(
     static AllowedNotificationEndpoints parse(String networks, String kafkaBrokers) {
         List<String> brokers = RgwMain.words(kafkaBrokers);
         return new AllowedNotificationEndpoints(
-                RgwMain.words(networks).stream()
-                        .map(AllowedNotificationEndpoints::network)
-                        .toList(),
+                GatewaySettings.networks(RGW_NOTIFICATION_ALLOWED_NETWORKS, networks),
                 brokers.equals(List.of("*"))
                         ? null
                         : brokers.stream()
@@ -55,15 +53,6 @@ public record AllowedNotificationEndpoints(
                     RGW_NOTIFICATION_ALLOWED_KAFKA_BROKERS + ": '" + text + "' is not HOST:PORT or ssl://HOST:PORT");
         }
         return broker;
-    }
-
-    private static IpNetwork network(String text) {
-        IpNetwork network = IpNetwork.parse(text);
-        if (network == null) {
-            throw new ConfigException(
-                    RGW_NOTIFICATION_ALLOWED_NETWORKS + ": '" + text + "' is not a network such as 10.0.0.0/8");
-        }
-        return network;
     }
 
     /**

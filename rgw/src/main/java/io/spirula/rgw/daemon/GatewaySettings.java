@@ -17,6 +17,13 @@ import static io.spirula.common.config.RgwConf.RGW_LC_DEBUG_INTERVAL;
 import static io.spirula.common.config.RgwConf.RGW_MAX_PUT_SIZE;
 import static io.spirula.common.config.RgwConf.RGW_NOTIFICATION_ALLOWED_KAFKA_BROKERS;
 import static io.spirula.common.config.RgwConf.RGW_NOTIFICATION_ALLOWED_NETWORKS;
+import static io.spirula.common.config.RgwConf.RGW_OIDC_ALLOWED_NETWORKS;
+import static io.spirula.common.config.RgwConf.RGW_OIDC_CLIENT_ID;
+import static io.spirula.common.config.RgwConf.RGW_OIDC_CLIENT_SECRET;
+import static io.spirula.common.config.RgwConf.RGW_OIDC_CONSOLE_URL;
+import static io.spirula.common.config.RgwConf.RGW_OIDC_ISSUER;
+import static io.spirula.common.config.RgwConf.RGW_OIDC_POLICY_CLAIM;
+import static io.spirula.common.config.RgwConf.RGW_OIDC_SCOPES;
 import static io.spirula.common.config.RgwConf.RGW_REACTORS;
 import static io.spirula.common.config.RgwConf.RGW_REMOTE_ADDR_PARAM;
 import static io.spirula.common.config.RgwConf.RGW_SYNC_MAX_BYTES_PER_SEC;
@@ -27,10 +34,14 @@ import static io.spirula.common.config.RgwConf.RGW_VERIFY_SSL;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.Setting;
+import io.spirula.common.oidc.OidcClientSettings;
+import io.spirula.common.types.IpNetwork;
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.iam.WebIdentitySettings;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
@@ -128,7 +139,8 @@ public record GatewaySettings(
                                 config.get(RGW_TRUST_FORWARDED_HTTPS), config.get(RGW_REMOTE_ADDR_PARAM)),
                         GatewayApi.named(RgwMain.words(apis.replace(';', ','))),
                         RgwMain.words(config.get(RGW_CORS_DEFAULT_ORIGINS)),
-                        opsLog),
+                        opsLog,
+                        webIdentity(config)),
                 new SyncLimits(
                         Math.clamp(config.get(RGW_SYNC_MAX_REQUESTS), 1, 256), config.get(RGW_SYNC_MAX_BYTES_PER_SEC)),
                 config.get(RGW_VERIFY_SSL),
@@ -157,5 +169,38 @@ public record GatewaySettings(
 
     private static Duration lifecycleDay(long seconds) {
         return seconds > 0 ? Duration.ofSeconds(seconds) : Duration.ofDays(1);
+    }
+
+    private static WebIdentitySettings webIdentity(Config config) {
+        List<IpNetwork> networks = networks(RGW_OIDC_ALLOWED_NETWORKS, config.get(RGW_OIDC_ALLOWED_NETWORKS));
+        if (config.get(RGW_OIDC_ISSUER).isEmpty()
+                && config.get(RGW_OIDC_CLIENT_ID).isEmpty()) {
+            return WebIdentitySettings.of(null, networks);
+        }
+        try {
+            OidcClientSettings operator = new OidcClientSettings(
+                    config.get(RGW_OIDC_ISSUER),
+                    config.get(RGW_OIDC_CLIENT_ID),
+                    config.get(RGW_OIDC_CLIENT_SECRET),
+                    config.get(RGW_OIDC_SCOPES),
+                    config.get(RGW_OIDC_POLICY_CLAIM),
+                    config.get(RGW_OIDC_CONSOLE_URL));
+            return WebIdentitySettings.of(operator, networks);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("rgw_oidc_*: " + e.getMessage(), e);
+        }
+    }
+
+    /** Parses the value of an option that lists networks. */
+    static List<IpNetwork> networks(Setting<String> option, String value) {
+        List<IpNetwork> networks = new ArrayList<>();
+        for (String text : RgwMain.words(value)) {
+            IpNetwork network = IpNetwork.parse(text);
+            if (network == null) {
+                throw new ConfigException(option + ": '" + text + "' is not a network such as 10.0.0.0/8");
+            }
+            networks.add(network);
+        }
+        return networks;
     }
 }

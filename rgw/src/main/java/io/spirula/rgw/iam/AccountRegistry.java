@@ -82,7 +82,7 @@ public record AccountRegistry(GatewayStorageLayer gateway) {
 
     /**
      * Removes an account. Fails with NoSuchEntity if it does not exist, and with DeleteConflict while it has users,
-     * groups, roles or buckets.
+     * groups, roles, policies or buckets.
      */
     public CompletableFuture<Void> remove(String id) {
         return find(id).thenCompose(account -> {
@@ -93,6 +93,8 @@ public record AccountRegistry(GatewayStorageLayer gateway) {
                     .thenCompose(x -> IamEntityRegistry.groups(gateway).list(id))
                     .thenAccept(AccountRegistry::requireNone)
                     .thenCompose(x -> IamEntityRegistry.roles(gateway).list(id))
+                    .thenAccept(AccountRegistry::requireNone)
+                    .thenCompose(x -> IamEntityRegistry.policies(gateway).list(id, CustomerPolicy::id))
                     .thenAccept(AccountRegistry::requireNone)
                     .thenCompose(x -> gateway.buckets().owned(id, "", 1))
                     .thenAccept(AccountRegistry::requireNone)

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param user the user who signed the request, or who assumed the role that did; null if the request is anonymous
  * @param owner the user or the IAM account that owns what the request creates; null if the request is anonymous
  * @param id the ID of the user, or of the role and its session
- * @param temporary whether the credentials are temporary
+ * @param session the temporary credentials; null for a permanent key
  * @param tags the tags of the role and its session
  */
 public record Caller(
@@ -31,7 +31,7 @@ public record Caller(
         @Nullable User user,
         @Nullable User owner,
         String id,
-        boolean temporary,
+        @Nullable StsSession session,
         SortedMap<String, String> tags) {
     /** The sender of a request without credentials. */
     public static final Caller ANONYMOUS = new Caller(
@@ -41,11 +41,25 @@ public record Caller(
             null,
             null,
             "",
-            false,
+            null,
             new TreeMap<>());
 
     public Identity identity() {
         return requester.identity();
+    }
+
+    public boolean temporary() {
+        return session != null;
+    }
+
+    /** Returns whether the credentials come from AssumeRole or AssumeRoleWithWebIdentity without a role. */
+    public boolean isSessionWithoutRole() {
+        return session != null && session.role() != null && session.role().id().equals(StsSession.AssumedRole.NO_ROLE);
+    }
+
+    /** Returns the tenant to which the caller's policies are confined, or null in an IAM account. */
+    public @Nullable String policyTenant() {
+        return identity().account() == null ? tenant : null;
     }
 
     /** Returns the calling user, or null for role sessions and anonymous requests. */
@@ -54,17 +68,19 @@ public record Caller(
     }
 
     /**
-     * Returns whether the caller uses temporary credentials from GetSessionToken. Such a caller must not be able to
+     * Returns whether the caller uses temporary credentials of a user, not a role. Such a caller must not be able to
      * obtain longer-lived credentials.
      */
     public boolean isUserSession() {
-        return temporary && ownUser() != null;
+        return temporary() && ownUser() != null;
     }
 
     /** Returns whether the sender may do everything with all buckets. */
     public boolean isAdministrator() {
         User own = ownUser();
-        return own != null && own.isAdministrator();
+        return own != null
+                && own.isAdministrator()
+                && requester.sessionPolicies().isEmpty();
     }
 
     /**
@@ -84,7 +100,7 @@ public record Caller(
      */
     public void describe(ConditionContext context) {
         if (user != null) {
-            context.add("aws:userid", id).add("sts:authentication", Boolean.toString(temporary));
+            context.add("aws:userid", id).add("sts:authentication", Boolean.toString(temporary()));
             switch (identity()) {
                 case Identity.User member
                 when member.member() != null ->
@@ -101,6 +117,9 @@ public record Caller(
                 describe(context, "User", member == null ? "user/" + own.id() : "user" + member.path() + member.name());
             }
             default -> context.add("aws:PrincipalType", "Anonymous");
+        }
+        if (session != null && session.web() != null) {
+            session.web().conditionKeys().forEach(context::add);
         }
         tags.forEach((key, value) -> context.add("aws:PrincipalTag/" + key, value));
     }

@@ -11,15 +11,24 @@ import io.spirula.rgw.policy.PolicyCache;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the credentials of a request to a {@link Caller}, and loads its user, group or role policies. */
 public final class CallerResolver {
+    /** The role's name in the ARNs of sessions whose token has named their policies. No real role can have it. */
+    public static final String CLAIMED_ROLE = "oidc:claim";
+
     private final GatewayStorageLayer gateway;
     private final SessionTokens sessions;
     private final PolicyCache cache;
@@ -50,14 +59,31 @@ public final class CallerResolver {
     private CompletableFuture<Caller> ofKey(User user, @Nullable String accessKey, UserThrottle pace) {
         // The key may have been removed since its signature was checked.
         User.AccessKey key = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(accessKey == null ? null : user.key(accessKey));
-        return ofUser(user, KeyPermissions.of(user, key.subuser()), false, pace);
+        return ofUser(user, KeyPermissions.of(user, key.subuser()), null, pace);
     }
 
     private CompletableFuture<Caller> ofSession(User user, StsSession session, UserThrottle pace) {
         S3Error.INVALID_ACCESS_KEY_ID.throwUnless(
                 Objects.equals(session.incarnation(), user.settings().get(UserSettingNames.INCARNATION)));
         KeyPermissions key = KeyPermissions.of(user, Objects.requireNonNullElse(session.subuser(), ""));
-        return session.role() == null ? ofUser(user, key, true, pace) : ofRole(user, key, session.role(), pace);
+        S3Error.INVALID_ACCESS_KEY_ID.throwIf(session.parentKey() != null
+                && user.keys().stream()
+                        .filter(User.AccessKey::active)
+                        .map(StsSession::fingerprint)
+                        .noneMatch(session.parentKey()::equals));
+        StsSession.AssumedRole assumed = session.role();
+        if (assumed != null && !assumed.id().equals(StsSession.AssumedRole.NO_ROLE)) {
+            return ofRole(user, key, session, assumed, pace);
+        }
+        if (session.web() == null) {
+            return ofUser(user, key, session, pace);
+        }
+        Identity identity = new Identity.RoleSession("", null, "/", CLAIMED_ROLE, user.id());
+        IdentityPolicies claimed = new IdentityPolicies(
+                new TreeMap<>(), new TreeSet<>(session.web().policyArns()));
+        return requester(identity, "", List.of(claimed), session, pace)
+                .thenApply(
+                        requester -> new Caller(requester, key, "", user, user, user.id(), session, new TreeMap<>()));
     }
 
     /** Returns the user who has signed a request. Fails if the user does not exist any more or is suspended. */
@@ -69,7 +95,8 @@ public final class CallerResolver {
         });
     }
 
-    private CompletableFuture<Caller> ofUser(User user, KeyPermissions key, boolean temporary, UserThrottle pace) {
+    private CompletableFuture<Caller> ofUser(
+            User user, KeyPermissions key, @Nullable StsSession session, UserThrottle pace) {
         String account = user.account();
         Identity.AccountMembership member = account == null
                 ? null
@@ -78,36 +105,77 @@ public final class CallerResolver {
         String id = user.id().substring(user.id().indexOf('$') + 1);
         Identity identity = new Identity.User(user.tenant(), id, member);
         IamEntityRegistry<IamGroup> all = IamEntityRegistry.groups(gateway).paced(pace);
-        return owner(account, user)
-                .thenCompose(owner -> all.findAll(IamGroup.of(user)).thenApply(groups -> {
-                    String tenant = account == null ? user.tenant() : null;
-                    List<PolicyDocument> policies =
-                            new ArrayList<>(IdentityPolicies.of(user).documents(cache, tenant));
-                    groups.forEach(group -> policies.addAll(group.policies().documents(cache, tenant)));
-                    IdentityWithPolicies requester = new IdentityWithPolicies(identity, policies, List.of());
-                    return new Caller(
-                            requester, key, user.tenant(), user, owner, user.id(), temporary, new TreeMap<>());
-                }));
+
+        return all.findAll(IamGroup.of(user))
+                .thenCompose(groups -> {
+                    List<IdentityPolicies> own = new ArrayList<>(List.of(IdentityPolicies.of(user)));
+                    groups.forEach(group -> own.add(group.policies()));
+                    if (!limits(session).isEmpty()
+                            && user.isAdministrator()) { // Such a session does not bypass policies.
+                        own.add(IdentityPolicies.NONE.withManaged(ManagedPolicy.AMAZON_S3_FULL_ACCESS.arn(), true));
+                    }
+                    return requester(identity, user.tenant(), own, session, pace);
+                })
+                .thenCombine(
+                        owner(account, user),
+                        (requester, owner) -> new Caller(
+                                requester, key, user.tenant(), user, owner, user.id(), session, new TreeMap<>()));
     }
 
     private CompletableFuture<Caller> ofRole(
-            User user, KeyPermissions key, StsSession.AssumedRole assumed, UserThrottle pace) {
+            User user, KeyPermissions key, StsSession session, StsSession.AssumedRole assumed, UserThrottle pace) {
         return IamEntityRegistry.roles(gateway).paced(pace).find(assumed.id()).thenCompose(found -> {
             Role role = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(found);
-            String tenant = role.account() == null ? role.tenant() : null;
             Identity identity = new Identity.RoleSession(
                     role.tenant(), role.account(), role.path(), role.name(), assumed.session());
-            List<PolicyDocument> policies = role.policies().documents(cache, tenant);
-            List<PolicyDocument> limits = assumed.policies().stream()
-                    .map(text -> cache.ofPrincipal(text, tenant))
-                    .toList();
             SortedMap<String, String> tags = new TreeMap<>(role.tags());
             tags.putAll(assumed.tags());
-            IdentityWithPolicies requester = new IdentityWithPolicies(identity, policies, limits);
             String id = role.id() + ":" + assumed.session();
-            return owner(role.account(), user)
-                    .thenApply(owner -> new Caller(requester, key, role.tenant(), user, owner, id, true, tags));
+            return requester(identity, role.tenant(), List.of(role.policies()), session, pace)
+                    .thenCombine(
+                            owner(role.account(), user),
+                            (requester, owner) ->
+                                    new Caller(requester, key, role.tenant(), user, owner, id, session, tags));
         });
+    }
+
+    private static List<String> limits(@Nullable StsSession session) {
+        return session == null || session.role() == null
+                ? List.of()
+                : session.role().policies();
+    }
+
+    /** Loads and parses the policies of an identity and of its session. */
+    private CompletableFuture<IdentityWithPolicies> requester(
+            Identity identity,
+            String tenant,
+            List<IdentityPolicies> own,
+            @Nullable StsSession session,
+            UserThrottle pace) {
+        Set<String> policies = new LinkedHashSet<>();
+        for (IdentityPolicies some : own) {
+            policies.addAll(some.inline().values());
+            policies.addAll(some.attached());
+        }
+        String confinement = identity.account() == null ? tenant : null;
+        return parse(policies, confinement, pace)
+                .thenCombine(
+                        parse(limits(session), confinement, pace),
+                        (granted, limits) -> new IdentityWithPolicies(identity, granted, limits));
+    }
+
+    /** Parses policies, each of which is a document or the ARN of a managed policy. */
+    private CompletableFuture<List<PolicyDocument>> parse(
+            Collection<String> policies, @Nullable String tenant, UserThrottle pace) {
+        if (policies.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        Predicate<String> isArn = text -> text.startsWith("arn:");
+        return new ManagedPolicyLookup(IamEntityRegistry.policies(gateway).paced(pace))
+                .documents(policies.stream().filter(isArn).toList())
+                .thenApply(managed -> Stream.concat(policies.stream().filter(isArn.negate()), managed.stream())
+                        .map(text -> cache.ofPrincipal(text, tenant))
+                        .toList());
     }
 
     private CompletableFuture<User> owner(@Nullable String account, User user) {

@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the IAM entities of one type (groups, roles or OIDC providers) for all accounts. Finds an entity by its ID, or
- * by its account and name.
+ * Stores the IAM entities of one type (such as groups or roles) for all accounts. Finds an entity by its ID, or by its
+ * account and name.
  */
 public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
         NamedDocumentStore settings, String kind, Class<T> type) {
-    /** An IAM group, role or OIDC provider. It is stored under its ID, which never changes. */
+    /** An IAM group, role, policy or OIDC provider. It is stored under its ID, which never changes. */
     public interface IamEntity {
         String id();
 
@@ -42,15 +42,17 @@ public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
         return new IamEntityRegistry<>(gateway.settings(), "role", Role.class);
     }
 
+    public static IamEntityRegistry<CustomerPolicy> policies(GatewayStorageLayer gateway) {
+        return new IamEntityRegistry<>(gateway.settings(), "policy", CustomerPolicy.class);
+    }
+
     public static IamEntityRegistry<OidcProvider> providers(GatewayStorageLayer gateway) {
         return new IamEntityRegistry<>(gateway.settings(), "oidc-provider", OidcProvider.class);
     }
 
-    /**
-     * Returns the registry for a kind of stored document (group, role or oidc-provider), or null for any other kind.
-     */
+    /** Returns the registry for a kind of stored document, such as group or role, or null for any other kind. */
     public static @Nullable IamEntityRegistry<?> ofKind(GatewayStorageLayer gateway, String kind) {
-        return Stream.of(groups(gateway), roles(gateway), providers(gateway))
+        return Stream.of(groups(gateway), roles(gateway), policies(gateway), providers(gateway))
                 .filter(records -> records.kind.equals(kind))
                 .findFirst()
                 .orElse(null);

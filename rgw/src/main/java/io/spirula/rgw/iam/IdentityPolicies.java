@@ -2,15 +2,11 @@ package io.spirula.rgw.iam;
 
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.policy.PolicyCache;
-import io.spirula.rgw.policy.PolicyDocument;
 import java.util.Collections;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<String> attached) {
     public static final IdentityPolicies NONE =
             new IdentityPolicies(Collections.emptySortedMap(), Collections.emptySortedSet());
+
+    /** The maximum number of managed policies of a user, a group, a role or a session. */
+    public static final int MAX_ATTACHED = 20;
 
     private static final String SETTING = "policies";
     private static final int MAX_CHARS = 64 << 10;
@@ -57,6 +56,8 @@ public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<Strin
         SortedSet<String> changed = new TreeSet<>(attached);
         if (isAttached) {
             changed.add(arn);
+            S3Error.LIMIT_EXCEEDED.throwIf(
+                    changed.size() > MAX_ATTACHED, "Up to " + MAX_ATTACHED + " policies can be attached.");
         } else {
             changed.remove(arn);
         }
@@ -69,14 +70,5 @@ public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<Strin
      */
     public boolean none() {
         return inline.isEmpty() && attached.isEmpty();
-    }
-
-    /** Returns the parsed inline and attached policies. The tenant is null for entities of IAM accounts. */
-    List<PolicyDocument> documents(PolicyCache cache, @Nullable String tenant) {
-        return none()
-                ? List.of()
-                : Stream.concat(inline.values().stream(), attached.stream().flatMap(ManagedPolicy::documents))
-                        .map(text -> cache.ofPrincipal(text, tenant))
-                        .toList();
     }
 }

@@ -46,8 +46,18 @@ public record OidcProvider(
         return key(owner, url);
     }
 
+    /** Returns the URL without its scheme, by which policies name the provider. */
+    public String name() {
+        return key().substring(owner.length() + 1);
+    }
+
+    /** Returns the issuer's URL. A URL without a scheme stands for https. */
+    public String issuer() {
+        return url.contains("://") ? url : "https://" + url;
+    }
+
     public Arn arn() {
-        return Arn.ofIam(owner, "oidc-provider" + key().substring(owner.length()));
+        return Arn.ofIam(owner, "oidc-provider/" + name());
     }
 
     public OidcProvider withClient(String client) {

@@ -1,5 +1,8 @@
 package io.spirula.rgw.iam;
 
+import io.spirula.common.aws.Hmac;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.UriEncoding;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  *     of IAM's API, whose IDs are random themselves
  * @param subuser the subuser who asked for them; empty or null if the user itself did
  * @param expiresMs the end of the session in milliseconds since 1970
- * @param role the role that the user has assumed; null if the user acts as itself
+ * @param role the role that the user has assumed; null for GetSessionToken
+ * @param parentKey the {@link #fingerprint} of the key with which the session ends; null if it outlives keys
+ * @param web the identity from an OpenID Connect provider; null if a signed request asked for the session
  */
 public record StsSession(
         String accessKey,
@@ -21,15 +26,33 @@ public record StsSession(
         @Nullable String incarnation,
         @Nullable String subuser,
         long expiresMs,
-        @Nullable AssumedRole role) {
+        @Nullable AssumedRole role,
+        @Nullable String parentKey,
+        @Nullable WebUser web) {
     /**
      * A role in one session.
      *
-     * @param id the role's ID
+     * @param id the role's ID, or {@link #NO_ROLE}
      * @param session the name that the user gave the session
-     * @param policies documents that limit what the session may do
+     * @param policies the policies that limit what the session may do, each a document or an ARN
      */
-    public record AssumedRole(String id, String session, List<String> policies, SortedMap<String, String> tags) {}
+    public record AssumedRole(String id, String session, List<String> policies, SortedMap<String, String> tags) {
+        /** The ID in a session that has the rights of its user, or of the policies that a token has named. */
+        public static final String NO_ROLE = "";
+    }
+
+    /**
+     * The part of an identity token that a session keeps.
+     *
+     * @param policyArns the policies that the token has named; empty if the session has a role
+     * @param conditionKeys claims by their names in policies, such as {@code jwt:sub}
+     */
+    public record WebUser(List<String> policyArns, SortedMap<String, String> conditionKeys) {}
+
+    /** Returns a text that changes with either half of a key. */
+    public static String fingerprint(User.AccessKey key) {
+        return Hmac.hash(UriEncoding.encode(key.accessKey()) + " " + UriEncoding.encode(key.secretKey()));
+    }
 
     /** Returns the session without its secret, so that none gets into a log. */
     @Override

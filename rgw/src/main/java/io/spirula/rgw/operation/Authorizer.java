@@ -4,6 +4,7 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.AccessControlList;
@@ -52,7 +53,7 @@ public final class Authorizer {
         requireKeyAllows(call, action);
         if (action == Action.LIST_ALL_MY_BUCKETS || action == Action.CREATE_BUCKET) {
             Arn bucket = Arn.ofBucket(call.target().tenant(), call.target().bucket());
-            if (!isAllowedOwn(call, action, bucket)) {
+            if (!isAllowedOwn(call, action, bucket) && !listsClaimedBuckets(call, action, bucket)) {
                 throw denied(call, action, bucket);
             }
             return CompletableFuture.completedFuture(call);
@@ -326,5 +327,14 @@ public final class Authorizer {
                         == PolicyDecision.DENY) {
             throw denied(call, action, created);
         }
+    }
+
+    /** Returns whether a session whose token has named its policies lists buckets. As on MinIO, that needs no Allow. */
+    private static boolean listsClaimedBuckets(RequestContext call, Action action, Arn resource) {
+        Caller caller = call.caller();
+        return action == Action.LIST_ALL_MY_BUCKETS
+                && caller.isSessionWithoutRole()
+                && caller.ownUser() == null
+                && caller.requester().decide(action, resource, ConditionContextBuilder.of(call)) != PolicyDecision.DENY;
     }
 }

@@ -119,6 +119,9 @@ public record IdentityWithPolicies(
                 own == PolicyDecision.ALLOW && reaches(resource) || other == PolicyDecision.ALLOW || identity.isRoot();
         if (!sessionPolicies.isEmpty()) {
             PolicyDecision session = PolicyDocument.evaluate(sessionPolicies, identity, action, resource, environment);
+            if (session == PolicyDecision.ALLOW && !allowed && !needsPolicy()) {
+                return PolicyDecision.PASS; // The user's own rights come from ACLs.
+            }
             boolean named = resourcePolicy != null
                     && resourcePolicy.evaluateForSession(identity, action, resource, environment)
                             == PolicyDecision.ALLOW;

@@ -3,6 +3,7 @@ package io.spirula.rgw.s3;
 import static io.spirula.rgw.policy.Action.*;
 
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
+import io.spirula.rgw.iam.action.WebIdentityAction;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
@@ -88,11 +89,11 @@ final class Routes {
 
     private final Set<GatewayApi> apis;
 
-    Routes(Executor reactor, Set<GatewayApi> apis, long heapBytes) {
+    Routes(Executor reactor, Set<GatewayApi> apis, WebIdentityAction webIdentity, long heapBytes) {
         this.apis = apis;
         add("service GET", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets");
         add("service HEAD", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets"); // Load balancers probe with it.
-        add("service POST", new AwsQueryProtocol(apis, TopicOperations::run), null);
+        add("service POST", new AwsQueryProtocol(apis, webIdentity, TopicOperations::run), null);
 
         add("service GET usage", new GetUsageOperation(), LIST_ALL_MY_BUCKETS, "get_self_usage");
 

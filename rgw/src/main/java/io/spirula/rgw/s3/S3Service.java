@@ -18,7 +18,9 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.CallerResolver;
+import io.spirula.rgw.iam.IssuerCache;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
+import io.spirula.rgw.iam.action.WebIdentityAction;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.RequestBodyBudget;
@@ -80,6 +82,7 @@ public final class S3Service {
     private final RequestTargetParser targetParser;
     private final Authorizer access;
     private final CallerResolver callers;
+    private final IssuerCache issuers;
     private final Routes routes;
     private final Cors cors;
     private final AdminApi admin;
@@ -141,7 +144,9 @@ public final class S3Service {
         this.admission = new AdmissionControl(reactor, cpuNanos, gateway.heapBytes(), gateway.hasLocalStore());
         this.anonymousDocuments = new RequestBodyBudget(gateway.heapBytes());
         this.reactor = reactor;
-        this.routes = new Routes(reactor, options.apis(), gateway.heapBytes());
+        this.issuers = main == null ? new IssuerCache(options.webIdentity(), gateway.clock()) : main.issuers;
+        WebIdentityAction webIdentity = new WebIdentityAction(issuers, reactor, options.userDefaults()::newUser);
+        this.routes = new Routes(reactor, options.apis(), webIdentity, gateway.heapBytes());
         this.options = options;
         this.cors = new Cors(options.corsOrigins());
         this.limiter = main == null ? new RateLimiter(gateway.clock()) : main.limiter;

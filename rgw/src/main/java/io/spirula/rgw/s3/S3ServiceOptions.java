@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
+import io.spirula.rgw.iam.WebIdentitySettings;
 import io.spirula.rgw.operation.GatewayApi;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param apis the enabled APIs (rgw_enable_apis)
  * @param corsOrigins the origins that may use buckets without a CORS configuration (rgw_cors_default_origins)
  * @param opsLog takes a line for each request, on any reactor; null for no log (rgw_enable_ops_log)
+ * @param webIdentity the settings for OpenID Connect (rgw_oidc_*)
  */
 public record S3ServiceOptions(
         boolean usageLog,
@@ -28,7 +30,8 @@ public record S3ServiceOptions(
         TrustedProxyHeaders proxy,
         Set<GatewayApi> apis,
         List<String> corsOrigins,
-        @Nullable Consumer<String> opsLog) {
+        @Nullable Consumer<String> opsLog,
+        WebIdentitySettings webIdentity) {
     public static final S3ServiceOptions DEFAULT = new S3ServiceOptions(
             false,
             Duration.ofSeconds(30),
@@ -37,5 +40,6 @@ public record S3ServiceOptions(
             TrustedProxyHeaders.NONE,
             GatewayApi.ALL,
             List.of(),
-            null);
+            null,
+            WebIdentitySettings.DEFAULT);
 }

@@ -83,7 +83,7 @@ class BoundariesTest {
                 Map.entry("AssumeRolePolicyDocument", trust),
                 Map.entry("PolicyName", "p"),
                 Map.entry("PolicyDocument", policy),
-                Map.entry("PolicyArn", "arn:aws:iam::aws:policy/AmazonS3FullAccess"),
+                Map.entry("PolicyArn", prefix + ":policy/p"),
                 Map.entry("Url", "https://idp.example"),
                 Map.entry("OpenIDConnectProviderArn", prefix + ":oidc-provider/idp.example"),
                 Map.entry("ClientID", "app"),
@@ -92,7 +92,9 @@ class BoundariesTest {
                 .flatMap(parameter -> Stream.of(parameter.getKey(), parameter.getValue()))
                 .toArray(String[]::new);
 
-        assertThat(new AwsQueryProtocol(GatewayApi.ALL, (call, query) -> new CompletableFuture<>()).names())
+        assertThat(new AwsQueryProtocol(
+                                GatewayApi.ALL, S3Fixture.WEB_IDENTITY, (call, query) -> new CompletableFuture<>())
+                        .names())
                 .filteredOn(name -> iam.send(ann, name, form).status() != 403)
                 .containsExactly("AssumeRoleWithWebIdentity", "GetCallerIdentity", "GetSessionToken");
     }

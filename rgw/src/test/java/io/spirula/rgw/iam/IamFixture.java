@@ -16,9 +16,14 @@ final class IamFixture {
     static final String ACCOUNT1 = "RGW00000000000000001";
     static final String ACCOUNT2 = "RGW00000000000000002";
 
-    final S3Fixture s3 = new S3Fixture();
+    final S3Fixture s3;
 
     IamFixture() {
+        this(new S3Fixture());
+    }
+
+    IamFixture(S3Fixture s3) {
+        this.s3 = s3;
         account(ACCOUNT1, "root1");
         account(ACCOUNT2, "root2");
     }

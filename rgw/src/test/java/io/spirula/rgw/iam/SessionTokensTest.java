@@ -10,6 +10,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests roles and the temporary credentials of STS. */
 class SessionTokensTest {
@@ -234,8 +237,86 @@ class SessionTokensTest {
     }
 
     @Test
-    void webIdentitiesAreNotSupported() {
-        assertThat(iam.send("", "AssumeRoleWithWebIdentity").status()).isEqualTo(501);
+    void withoutARoleASessionHasItsUsersRightsWithinItsPolicy() {
+        String reads = policy("Allow", "s3:GetObject", "*");
+        Credentials all = credentials(iam.run("alice", "AssumeRole"));
+        Credentials reader =
+                credentials(iam.run("alice", "AssumeRole", "RoleArn", "arn:xxx:xxx:xxx:xxxx", "Policy", reads));
+        Credentials stranger = credentials(iam.run("bob", "AssumeRole", "Policy", reads));
+        Credentials member =
+                credentials(iam.run(iam.member("root1", "ann"), "AssumeRole", "Policy", policy("Allow", "*", "*")));
+
+        assertThat(send(all, "PUT", "/bkt/new").status()).isEqualTo(200);
+        assertThat(send(reader, "GET", "/bkt/o").body()).isEqualTo("text");
+        assertThat(List.of("/bkt/o", "/other", "/bkt?policy", "/bkt/o?acl"))
+                .allMatch(target -> send(reader, "PUT", target).status() == 403);
+        assertThat(send(stranger, "GET", "/bkt/o").status()).isEqualTo(403);
+        assertThat(send(member, "PUT", "/other").status()).isEqualTo(403);
+        assertThat(iam.send("alice", "AssumeRole", "RoleArn", "arn:aws:iam:::rol/reader")
+                        .code())
+                .isEqualTo("ValidationError");
+    }
+
+    @Test
+    void aSessionPolicyBindsAnAdministratorAndARootUser() {
+        iam.s3
+                .gateway
+                .users()
+                .update("bob", bob -> bob.withSetting(UserSettingNames.ADMIN, "true"))
+                .join();
+        String reads = policy("Allow", "s3:GetObject", "*");
+        Credentials admin = credentials(iam.run("bob", "AssumeRole", "Policy", reads));
+        Credentials root = credentials(iam.run("root1", "AssumeRole", "Policy", reads));
+
+        assertThat(send(admin, "GET", "/bkt/o").status()).isEqualTo(200);
+        assertThat(send(admin, "DELETE", "/bkt/o").status()).isEqualTo(403);
+        assertThat(send(admin, "GET", "/admin/user?uid=alice").status()).isEqualTo(403);
+        assertThat(send(root, "PUT", "/other").status()).isEqualTo(403);
+    }
+
+    @Test
+    void aSessionWithoutARoleGetsNoOtherCredentials() {
+        Credentials session = credentials(iam.run("bob", "AssumeRole"));
+
+        assertThat(List.of(
+                        "AssumeRole",
+                        "AssumeRole&RoleSessionName=s&RoleArn=" + ROLE,
+                        "GetSessionToken",
+                        "CreateAccessKey"))
+                .allMatch(action ->
+                        send(session, "POST", "/?Action=" + action).code().equals("AccessDenied"));
+        assertThat(send(assume("bob"), "POST", "/?Action=AssumeRole").code()).isEqualTo("AccessDenied");
+        assertThat(iam.send("bob", "AssumeRole", "Tags.member.1.Key", "team").code())
+                .isEqualTo("ValidationError");
+        assertThat(iam.send("bob", "AssumeRole", "DurationSeconds", "43201").code())
+                .isEqualTo("ValidationError");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bob, secret-of-bob, true, 200",
+        "bob, secret-of-bob, false, 403",
+        "bob, new, true, 403",
+        "new, secret-of-bob, true, 403"
+    })
+    void aSessionWithoutARoleEndsWithItsKey(String accessKey, String secret, boolean active, int status) {
+        Credentials session = credentials(iam.run("bob", "AssumeRole"));
+        List<User.AccessKey> keys = List.of(new User.AccessKey(accessKey, secret, "", active));
+        iam.s3.gateway.users().update("bob", bob -> bob.withKeys(keys)).join();
+
+        assertThat(send(session, "GET", "/").status()).isEqualTo(status);
+    }
+
+    @Test
+    void deletingTheManagedPolicyOfASessionDoesNotLiftItsLimit() {
+        String arn = "arn:aws:iam:::policy/p";
+        iam.run("alice", "CreatePolicy", "PolicyName", "p", "PolicyDocument", policy("Allow", "s3:GetObject", "*"));
+        Credentials session = credentials(iam.run("alice", "AssumeRole", "PolicyArns.member.1.arn", arn));
+        assertThat(send(session, "GET", "/bkt/o").status()).isEqualTo(200);
+
+        iam.run("alice", "DeletePolicy", "PolicyArn", arn);
+
+        assertThat(send(session, "DELETE", "/bkt/o").status()).isEqualTo(403);
     }
 
     @Test
@@ -308,9 +389,11 @@ class SessionTokensTest {
     @Test
     void theSessionOfAUserCanUseNeitherIamNorTheAdministration() {
         Credentials root = credentials(iam.run("root1", "GetSessionToken"));
-        assertThat(new AwsQueryProtocol(GatewayApi.ALL, (call, form) -> new CompletableFuture<>()).names())
+        assertThat(new AwsQueryProtocol(
+                                GatewayApi.ALL, S3Fixture.WEB_IDENTITY, (call, form) -> new CompletableFuture<>())
+                        .names())
                 .filteredOn(name -> send(root, "POST", "/?Action=" + name).status() != 403)
-                .containsExactly("AssumeRole", "AssumeRoleWithWebIdentity", "GetCallerIdentity");
+                .containsExactly("AssumeRoleWithWebIdentity", "GetCallerIdentity");
         iam.allow("alice", "users");
         Credentials alice = credentials(iam.run("alice", "GetSessionToken"));
         assertThat(send(alice, "GET", "/admin/user?uid=bob").status()).isEqualTo(403);

@@ -75,7 +75,7 @@ class UserPoliciesTest {
                 .isEqualTo("NoSuchEntity");
         assertThat(iam.send("alice", "ListUserPolicies").code()).isEqualTo("ValidationError");
         assertThat(iam.send("alice", "").code()).isEqualTo("InvalidAction");
-        assertThat(iam.send("alice", "CreatePolicy").code()).isEqualTo("NotImplemented");
+        assertThat(iam.send("alice", "TagPolicy").code()).isEqualTo("NotImplemented");
         assertThat(iam.send("unknown", "ListUsers").code()).isEqualTo("InvalidClientTokenId");
         assertThat(iam.send("alice", "ListUsers").status()).isEqualTo(405);
         assertThat(iam.send("alice", "PutUserPolicy", "UserName", "bob", "PolicyName", "p", "PolicyDocument", "{}")

@@ -3,6 +3,7 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
+import io.spirula.rgw.iam.WebIdentitySettings;
 import io.spirula.rgw.operation.GatewayApi;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +18,8 @@ class DefaultCorsRuleTest {
             TrustedProxyHeaders.NONE,
             GatewayApi.ALL,
             List.of("https://*.example.org"),
-            null));
+            null,
+            WebIdentitySettings.DEFAULT));
 
     private int preflight(String target, String origin) {
         return s3.sendAs(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.json.Jackson;
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
+import io.spirula.rgw.iam.WebIdentitySettings;
 import io.spirula.rgw.operation.GatewayApi;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +25,8 @@ class OpsLogTest {
             TrustedProxyHeaders.NONE,
             GatewayApi.ALL,
             List.of(),
-            lines::add));
+            lines::add,
+            WebIdentitySettings.DEFAULT));
 
     @BeforeEach
     void createObject() {

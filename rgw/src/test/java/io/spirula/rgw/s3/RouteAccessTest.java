@@ -37,7 +37,9 @@ class RouteAccessTest {
             "<LegalHold><Status>ON</Status></LegalHold>");
 
     static Set<String> routes() {
-        return new Routes(Runnable::run, GatewayApi.ALL, 0).all().keySet();
+        return new Routes(Runnable::run, GatewayApi.ALL, S3Fixture.WEB_IDENTITY, 0)
+                .all()
+                .keySet();
     }
 
     /** Returns a gateway in which alice has a subuser with the key sub. */

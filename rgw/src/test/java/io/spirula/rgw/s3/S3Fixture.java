@@ -14,6 +14,9 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.iam.IssuerCache;
+import io.spirula.rgw.iam.WebIdentitySettings;
+import io.spirula.rgw.iam.action.WebIdentityAction;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
@@ -51,6 +54,10 @@ public final class S3Fixture {
     private static final EncryptionSettings ENCRYPTION = new EncryptionSettings(
             true, ConfiguredKmsKeys.parse("kms-key=" + Base64.getEncoder().encodeToString(new byte[DataKey.BYTES])));
 
+    /** AssumeRoleWithWebIdentity for tests that only enumerate routes or actions. */
+    public static final WebIdentityAction WEB_IDENTITY = new WebIdentityAction(
+            new IssuerCache(WebIdentitySettings.DEFAULT, new VirtualReactor().clock()), Runnable::run, User::new);
+
     /** True if requests seem to come over TLS. */
     public boolean secure;
 
@@ -62,7 +69,8 @@ public final class S3Fixture {
             TrustedProxyHeaders.of(true, "HTTP_X_FORWARDED_FOR"),
             GatewayApi.ALL,
             List.of(),
-            null);
+            null,
+            WebIdentitySettings.DEFAULT);
 
     /** The clock's time. Tests may change it. */
     public Instant now = Instant.parse("2026-03-01T12:00:00Z");

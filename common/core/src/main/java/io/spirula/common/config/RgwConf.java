@@ -115,6 +115,34 @@ public final class RgwConf {
             .flags("startup")
             .about("networks to which a gateway sends events over HTTP; empty for all but"
                     + " loopback and link-local addresses");
+    public static final Setting<String> RGW_OIDC_ALLOWED_NETWORKS = ALL.text("rgw_oidc_allowed_networks", "")
+            .services("rgw")
+            .flags("startup")
+            .about("networks of the OIDC providers that accounts and tenants register; empty for public ones");
+    public static final Setting<String> RGW_OIDC_CLIENT_ID = ALL.text("rgw_oidc_client_id", "")
+            .services("rgw")
+            .flags("startup")
+            .about("client ID at rgw_oidc_issuer, which tokens must have as an audience");
+    public static final Setting<String> RGW_OIDC_CLIENT_SECRET = ALL.text("rgw_oidc_client_secret", "")
+            .services("rgw")
+            .flags("startup")
+            .about("client secret for the console's login; empty for a public client");
+    public static final Setting<String> RGW_OIDC_CONSOLE_URL = ALL.text("rgw_oidc_console_url", "")
+            .services("rgw")
+            .flags("startup")
+            .about("address of the console in browsers, if a proxy is in front of it");
+    public static final Setting<String> RGW_OIDC_ISSUER = ALL.text("rgw_oidc_issuer", "")
+            .services("rgw")
+            .flags("startup")
+            .about("URL of the OIDC provider whose tokens name policies; empty for none");
+    public static final Setting<String> RGW_OIDC_POLICY_CLAIM = ALL.text("rgw_oidc_policy_claim", "policy")
+            .services("rgw")
+            .flags("startup")
+            .about("claim that names a user's policies; dots lead into nested claims");
+    public static final Setting<String> RGW_OIDC_SCOPES = ALL.text("rgw_oidc_scopes", "openid profile email")
+            .services("rgw")
+            .flags("startup")
+            .about("scopes that the console's login asks for");
     public static final Setting<Long> RGW_OPS_LOG_DATA_BACKLOG = ALL.integer("rgw_ops_log_data_backlog", SIZE, 5L << 20)
             .services("rgw")
             .seeAlso("rgw_enable_ops_log")

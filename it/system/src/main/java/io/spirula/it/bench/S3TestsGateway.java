@@ -14,6 +14,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.iam.AccountRegistry;
+import io.spirula.rgw.iam.WebIdentitySettings;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
@@ -65,7 +66,8 @@ public final class S3TestsGateway {
                         TrustedProxyHeaders.NONE,
                         GatewayApi.ALL,
                         List.of(),
-                        null),
+                        null,
+                        WebIdentitySettings.DEFAULT),
                 SyncLimits.DEFAULT,
                 true,
                 AllowedNotificationEndpoints.ALL,

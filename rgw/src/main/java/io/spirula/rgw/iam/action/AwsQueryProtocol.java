@@ -42,7 +42,9 @@ public final class AwsQueryProtocol implements S3Operation {
      * @param others runs SNS requests; fails with NotImplemented if it does not know the operation
      */
     public AwsQueryProtocol(
-            Set<GatewayApi> apis, BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others) {
+            Set<GatewayApi> apis,
+            WebIdentityAction webIdentity,
+            BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others) {
         this.others = (call, form) -> {
             GatewayApi.NOTIFICATIONS.require(apis);
             return others.apply(call, form);
@@ -52,6 +54,7 @@ public final class AwsQueryProtocol implements S3Operation {
         GroupActions.addTo(actions);
         RoleActions.addTo(actions);
         PolicyActions.addTo(actions);
+        ManagedPolicyActions.addTo(actions);
         OidcProviderActions.addTo(actions);
         // As on AWS without MFA, credentials from GetSessionToken can use STS but not IAM.
         actions.replaceAll((name, action) -> request -> {
@@ -59,11 +62,12 @@ public final class AwsQueryProtocol implements S3Operation {
             S3Error.NOT_IMPLEMENTED.throwIf(
                     request.find("PermissionsBoundary") != null, "The gateway has no permissions boundaries.");
             S3Error.ACCESS_DENIED.throwIf(
-                    request.caller().isUserSession(), "Credentials from GetSessionToken cannot use IAM.");
+                    request.caller().isUserSession(), "Temporary credentials of a user cannot use IAM.");
             return action.run(request);
         });
         Map<String, ActionHandler> sts = new TreeMap<>();
         StsActions.addTo(sts);
+        sts.put("AssumeRoleWithWebIdentity", webIdentity::run);
         sts.forEach((name, action) -> actions.put(name, request -> {
             GatewayApi.STS.require(apis);
             return action.run(request);

@@ -4,8 +4,11 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.iam.Caller;
+import io.spirula.rgw.iam.CustomerPolicy;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.IamGroup;
+import io.spirula.rgw.iam.ManagedPolicy;
+import io.spirula.rgw.iam.ManagedPolicyLookup;
 import io.spirula.rgw.iam.OidcProvider;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.message.QueryParameters;
@@ -53,6 +56,14 @@ record IamRequest(RequestContext call, QueryParameters form) {
 
     IamEntityRegistry<Role> roles() {
         return IamEntityRegistry.roles(gateway()).paced(call.pace());
+    }
+
+    IamEntityRegistry<CustomerPolicy> policies() {
+        return IamEntityRegistry.policies(gateway()).paced(call.pace());
+    }
+
+    ManagedPolicyLookup managedPolicies() {
+        return new ManagedPolicyLookup(policies());
     }
 
     IamEntityRegistry<OidcProvider> providers() {
@@ -119,6 +130,30 @@ record IamRequest(RequestContext call, QueryParameters form) {
             throw invalid(parameter + " is too long or contains invalid characters");
         }
         return value;
+    }
+
+    /** Returns a parameter that has one of some values. The first value is the default. */
+    String choice(String parameter, String... values) {
+        String value = get(parameter, values[0]);
+        if (!List.of(values).contains(value)) {
+            throw invalid(parameter + " must be one of " + String.join(", ", values));
+        }
+        return value;
+    }
+
+    boolean flag(String parameter) {
+        return choice(parameter, "false", "true").equals("true");
+    }
+
+    /** Returns the ARN of a policy. Fails with ValidationError for any other text. */
+    static Arn policyArn(String text) {
+        Arn arn = text.length() > 2 * MAX_PATH ? null : Arn.parse(text);
+        if (arn == null
+                || !arn.resource().startsWith("policy/")
+                || !NAME.matcher(ManagedPolicy.name(text)).matches()) {
+            throw invalid("The ARN of a policy has the form arn:aws:iam::ACCOUNT:policy/NAME");
+        }
+        return arn;
     }
 
     int number(String parameter, int otherwise, int min, int max) {
@@ -215,7 +250,7 @@ record IamRequest(RequestContext call, QueryParameters form) {
     <T> void page(
             XmlWriter xml, String element, Collection<T> all, Function<T, String> key, BiConsumer<XmlWriter, T> write) {
         String after = get("Marker", "");
-        int max = Math.min(PAGE, number("MaxItems", PAGE, 1, MAX_MEMBERS));
+        int max = pageSize();
         List<T> left = all.stream()
                 .filter(item -> key.apply(item).compareTo(after) > 0)
                 .toList();
@@ -224,6 +259,10 @@ record IamRequest(RequestContext call, QueryParameters form) {
         if (left.size() > max) {
             xml.text("Marker", key.apply(page.getLast()));
         }
+    }
+
+    int pageSize() {
+        return Math.min(PAGE, number("MaxItems", PAGE, 1, MAX_MEMBERS));
     }
 
     /** Returns a response whose result is one {@link #page}. */

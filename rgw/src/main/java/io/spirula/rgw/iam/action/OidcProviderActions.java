@@ -1,6 +1,7 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.oidc.OidcIssuer;
 import io.spirula.rgw.iam.OidcProvider;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -70,6 +71,10 @@ final class OidcProviderActions {
                 request.list("ClientIDList", ""),
                 request.list("ThumbprintList", ""));
         request.authorize(Action.CREATE_OIDC_PROVIDER, provider.arn(), CAPABILITY);
+        // A provider's name is the prefix of its condition keys, so it must not be one of the gateway's prefixes.
+        if (!OidcIssuer.isUrl(provider.issuer()) || provider.name().matches("(?i)aws|iam|jwt|s3|sts")) {
+            throw IamRequest.invalid("Url must be the URL of an issuer, without a user, a query or a fragment");
+        }
         return request.providers()
                 .list(request.owner(), OidcProvider::id)
                 .thenCompose(all -> {

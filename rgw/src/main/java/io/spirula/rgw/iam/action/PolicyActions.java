@@ -23,7 +23,10 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
 
     /** The policies of one user, group or role, and a function that updates them. */
     private record EditablePolicies(
-            IdentityPolicies policies, @Nullable String tenant, PolicyUpdater update) {}
+            IdentityPolicies policies,
+            String owner,
+            @Nullable String tenant,
+            PolicyUpdater update) {}
 
     private interface PolicyUpdater {
         CompletableFuture<?> apply(UnaryOperator<IdentityPolicies> edit);
@@ -40,8 +43,8 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
         actions.put("Get" + kind + "Policy", this::get);
         actions.put("List" + kind + "Policies", this::list);
         actions.put("Delete" + kind + "Policy", this::delete);
-        actions.put("Attach" + kind + "Policy", request -> attach(request, true));
-        actions.put("Detach" + kind + "Policy", request -> attach(request, false));
+        actions.put("Attach" + kind + "Policy", this::attach);
+        actions.put("Detach" + kind + "Policy", this::detach);
         actions.put("ListAttached" + kind + "Policies", this::listAttached);
     }
 
@@ -57,6 +60,7 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
                 : UserActions.find(request, action);
         return found.thenApply(user -> new EditablePolicies(
                 IdentityPolicies.of(user),
+                UserActions.arn(user).account(),
                 user.account() == null ? user.tenant() : null,
                 edit -> request.users()
                         .update(
@@ -69,6 +73,7 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
         return GroupActions.find(request, action)
                 .thenApply(group -> new EditablePolicies(
                         group.policies(),
+                        group.account(),
                         null,
                         edit -> request.groups()
                                 .update(group.id(), before -> before.withPolicies(edit.apply(before.policies())))));
@@ -78,6 +83,7 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
         return RoleActions.find(request, action)
                 .thenApply(role -> new EditablePolicies(
                         role.policies(),
+                        role.owner(),
                         role.account() == null ? role.tenant() : null,
                         edit -> request.roles()
                                 .update(role.id(), before -> before.withPolicies(edit.apply(before.policies())))));
@@ -134,16 +140,28 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
         });
     }
 
-    private CompletableFuture<Response> attach(IamRequest request, boolean attached) {
+    private CompletableFuture<Response> attach(IamRequest request) {
+        String arn = IamRequest.policyArn(request.required("PolicyArn")).toString();
+        return find(request)
+                .thenCompose(holder -> request.managedPolicies()
+                        .find(holder.owner, arn)
+                        .thenCompose(policy -> {
+                            if (policy == null) {
+                                throw missing(arn);
+                            }
+                            return holder.update
+                                    .apply(policies -> policies.withManaged(arn, true))
+                                    .thenApply(_ -> request.done());
+                        }));
+    }
+
+    private CompletableFuture<Response> detach(IamRequest request) {
         String arn = request.required("PolicyArn");
         return change(request, policies -> {
-            boolean known = attached
-                    ? ManagedPolicy.documents(arn).findAny().isPresent()
-                    : policies.attached().contains(arn);
-            if (!known) {
+            if (!policies.attached().contains(arn)) {
                 throw missing(arn);
             }
-            return policies.withManaged(arn, attached);
+            return policies.withManaged(arn, false);
         });
     }
 

@@ -92,7 +92,7 @@ final class RoleActions {
                 .text();
     }
 
-    private static String description(IamRequest request, String otherwise) {
+    static String description(IamRequest request, String otherwise) {
         String text = request.get("Description", otherwise);
         S3Error.VALIDATION_ERROR.throwIf(text.length() > MAX_DESCRIPTION, "Description is too long");
         return text;

@@ -3,38 +3,45 @@ package io.spirula.rgw.iam.action;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
-import io.spirula.rgw.iam.ManagedPolicy;
+import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.iam.SessionTokens;
 import io.spirula.rgw.iam.StsSession;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.ConditionContextBuilder;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
+import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.policy.PolicyDocument;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of STS, which give out temporary credentials. */
 final class StsActions {
+    private static final Pattern ROLE_ARN = Pattern.compile("[!-~]{1,800}");
     private static final int MIN_SECONDS = 900;
     private static final int USUAL_SECONDS = 3600;
     private static final int MAX_TOKEN_SECONDS = 129_600;
-    private static final int MAX_SESSION_NAME = 64;
+    static final int MAX_SESSION_NAME = 64;
+    static final int MAX_SECONDS_WITHOUT_ROLE = 43_200;
     private static final int MAX_POLICY = 2048;
-    private static final int MAX_TAGS = 50;
+    static final int MAX_TAGS = 50;
 
     private StsActions() {}
 
@@ -42,109 +49,185 @@ final class StsActions {
         actions.put("AssumeRole", StsActions::assumeRole);
         actions.put("GetSessionToken", StsActions::sessionToken);
         actions.put("GetCallerIdentity", StsActions::callerIdentity);
-        actions.put("AssumeRoleWithWebIdentity", request -> {
-            throw S3Error.NOT_IMPLEMENTED.exception();
-        });
     }
 
     private static User user(IamRequest request) {
         return S3Error.ACCESS_DENIED.throwIfNull(request.caller().user(), "The request must be signed by a user.");
     }
 
-    private static CompletableFuture<Response> assumeRole(IamRequest request) {
-        User user = user(request);
-        String session = request.name("RoleSessionName", MAX_SESSION_NAME);
-        SortedMap<String, String> tags = request.tags(MAX_TAGS);
-        S3Error.NOT_IMPLEMENTED.throwUnless(
-                request.list("TransitiveTagKeys", "").isEmpty(), "Sessions cannot pass their tags on.");
-        Arn arn = Arn.parse(request.required("RoleArn"));
+    /**
+     * Returns the parameter RoleArn, or null if the request asks for no role. The AWS SDKs insist on a value, so
+     * MinIO's clients send a placeholder outside of AWS, such as {@code arn:xxx:xxx:xxx:xxxx}. A misspelled role is an
+     * error.
+     */
+    static @Nullable Arn roleArn(IamRequest request) {
+        String text = request.find("RoleArn");
+        if (text == null || text.startsWith("arn:") && !text.startsWith("arn:aws")) {
+            return null;
+        }
+        Arn arn = ROLE_ARN.matcher(text).matches() ? Arn.parse(text) : null;
         if (arn == null || !arn.resource().startsWith("role/")) {
             throw IamRequest.invalid("RoleArn is not the ARN of a role");
         }
+        return arn;
+    }
+
+    /** Returns a role. Fails like a role that does not trust the sender if there is none. */
+    static CompletableFuture<Role> role(IamRequest request, Arn arn) {
         String name = arn.resource().substring(arn.resource().lastIndexOf('/') + 1);
-        return request.roles().findByKey(Role.key(arn.account(), name)).thenCompose(role -> {
-            if (role == null || !role.arn().equals(arn) || !isTrusted(request, role, tags)) {
-                throw S3Error.ACCESS_DENIED.exception(
-                        "The sender is not authorized to perform sts:AssumeRole on " + arn);
+        return request.roles().findByKey(Role.key(arn.account(), name)).thenApply(role -> {
+            if (role == null || !role.arn().equals(arn)) {
+                throw notTrusted(request, arn).because(() -> "There is no role " + arn + ".");
             }
-            int seconds = request.number("DurationSeconds", USUAL_SECONDS, MIN_SECONDS, role.maxSessionSeconds());
-            List<String> policies = policies(request, role);
-            StsSession.AssumedRole assumed = new StsSession.AssumedRole(role.id(), session, policies, tags);
-            return answer(request, user, seconds, assumed, xml -> {
-                xml.start("AssumedRoleUser")
-                        .text("Arn", arn(role.owner(), role.name(), session))
-                        .text("AssumedRoleId", role.id() + ":" + session)
-                        .end("AssumedRoleUser");
-                int size = policies.stream().mapToInt(String::length).sum();
-                xml.text("PackedPolicySize", size * 100 / MAX_POLICY);
-            });
+            return role;
         });
     }
 
-    /** Returns whether the sender may assume a role, with these tags. */
-    private static boolean isTrusted(IamRequest request, Role role, SortedMap<String, String> tags) {
-        ConditionContext context = ConditionContextBuilder.of(request.call());
+    static S3Exception notTrusted(IamRequest request, Arn role) {
+        return S3Error.ACCESS_DENIED.exception(
+                "The sender is not authorized to perform sts:" + request.required("Action") + " on " + role);
+    }
+
+    private static CompletableFuture<Response> assumeRole(IamRequest request) {
+        User user = user(request);
+        S3Error.ACCESS_DENIED.throwIf(
+                request.caller().isSessionWithoutRole(), "A session without a role cannot start another session.");
+        SortedMap<String, String> tags = request.tags(MAX_TAGS);
+        S3Error.NOT_IMPLEMENTED.throwUnless(
+                request.list("TransitiveTagKeys", "").isEmpty(), "Sessions cannot pass their tags on.");
+        Arn arn = roleArn(request);
+        if (arn == null) {
+            S3Error.VALIDATION_ERROR.throwUnless(tags.isEmpty(), "A session without a role cannot have tags.");
+            return assumeOwnRights(request, user);
+        }
+        String session = request.name("RoleSessionName", MAX_SESSION_NAME);
+        return role(request, arn).thenCompose(role -> {
+            ConditionContext context =
+                    ConditionContextBuilder.of(request.call()).add("sts:ExternalId", request.find("ExternalId"));
+            requireTrust(request, request.caller().requester(), role, tags, context);
+            int seconds = seconds(request, role.maxSessionSeconds());
+            return assumed(request, role, session, tags)
+                    .thenCompose(assumed -> answer(
+                            request,
+                            session(request, user, seconds, assumed, null, null),
+                            xml -> write(xml, role, assumed)));
+        });
+    }
+
+    /** Starts a session with the sender's own rights, as MinIO's AssumeRole does. */
+    private static CompletableFuture<Response> assumeOwnRights(IamRequest request, User user) {
+        requireOwnSession(request, user, Action.ASSUME_ROLE);
+        requireOwnSession(request, user, Action.GET_SESSION_TOKEN);
+        int seconds = seconds(request, MAX_SECONDS_WITHOUT_ROLE);
+        User.AccessKey parent = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(
+                user.key(String.valueOf(request.call().sender().accessKey())));
+        return withoutRole(request, request.owner(), request.caller().policyTenant())
+                .thenCompose(assumed -> answer(
+                        request,
+                        session(request, user, seconds, assumed, StsSession.fingerprint(parent), null),
+                        xml -> write(xml, UserActions.arn(user).toString(), assumed, user.id())));
+    }
+
+    /** Fails unless a role's trust policy allows a requester the request's action, with these session tags. */
+    static void requireTrust(
+            IamRequest request,
+            IdentityWithPolicies requester,
+            Role role,
+            SortedMap<String, String> tags,
+            ConditionContext context) {
         context.add("sts:RoleSessionName", request.get("RoleSessionName", ""));
-        context.add("sts:ExternalId", request.find("ExternalId"));
         tags.forEach((key, value) -> context.add("aws:RequestTag/" + key, value).add("aws:TagKeys", key));
         role.tags()
                 .forEach((key, value) ->
                         context.add("aws:ResourceTag/" + key, value).add("iam:ResourceTag/" + key, value));
         PolicyDocument trust = PolicyDocument.ofRole(role.trustPolicy());
-        List<Action> needed =
-                tags.isEmpty() ? List.of(Action.ASSUME_ROLE) : List.of(Action.ASSUME_ROLE, Action.TAG_SESSION);
-        return needed.stream()
-                .allMatch(action -> request.caller().requester().isTrusted(trust, action, role.arn(), context));
+        Action assume = Action.named("sts:" + request.required("Action"));
+        List<Action> needed = tags.isEmpty() ? List.of(assume) : List.of(assume, Action.TAG_SESSION);
+        if (!needed.stream().allMatch(action -> requester.isTrusted(trust, action, role.arn(), context))) {
+            throw notTrusted(request, role.arn());
+        }
     }
 
-    /** Returns the policies that limit the session, which the parameters Policy and PolicyArns contain. */
-    private static List<String> policies(IamRequest request, Role role) {
-        List<String> policies = new ArrayList<>();
+    static CompletableFuture<StsSession.AssumedRole> assumed(
+            IamRequest request, Role role, String session, SortedMap<String, String> tags) {
+        return policies(request, role.owner(), role.account() == null ? role.tenant() : null)
+                .thenApply(policies -> new StsSession.AssumedRole(role.id(), session, policies, tags));
+    }
+
+    static CompletableFuture<StsSession.AssumedRole> withoutRole(
+            IamRequest request, String owner, @Nullable String tenant) {
+        return policies(request, owner, tenant)
+                .thenApply(policies ->
+                        new StsSession.AssumedRole(StsSession.AssumedRole.NO_ROLE, "", policies, new TreeMap<>()));
+    }
+
+    /** Returns the policies that limit the session: the parameter Policy, and the ARNs in PolicyArns. */
+    private static CompletableFuture<List<String>> policies(IamRequest request, String owner, @Nullable String tenant) {
+        List<String> arns = request.list("PolicyArns", ".arn");
+        S3Error.PACKED_POLICY_TOO_LARGE.throwIf(arns.size() > IdentityPolicies.MAX_ATTACHED);
+        arns.forEach(IamRequest::policyArn);
+        List<String> policies = new ArrayList<>(arns);
         String document = request.find("Policy");
         if (document != null) {
             S3Error.PACKED_POLICY_TOO_LARGE.throwIf(document.length() > MAX_POLICY);
-            PolicyDocument.ofIdentity(document, role.account() == null ? role.tenant() : null)
-                    .requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
+            PolicyDocument.ofIdentity(document, tenant).requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
             policies.add(document);
         }
-        for (String arn : request.list("PolicyArns", ".arn")) {
-            policies.add(ManagedPolicy.documents(arn)
-                    .findAny()
-                    .orElseThrow(() -> IamRequest.invalid("There is no policy " + arn)));
-        }
-        return policies;
+        return AsyncLoop.each(
+                        arns,
+                        arn -> request.managedPolicies()
+                                .find(owner, arn)
+                                .thenAccept(found ->
+                                        S3Error.VALIDATION_ERROR.throwIfNull(found, "There is no policy %s", arn)))
+                .thenApply(_ -> policies);
     }
 
     private static CompletableFuture<Response> sessionToken(IamRequest request) {
         User user = user(request);
+        requireOwnSession(request, user, Action.GET_SESSION_TOKEN);
+        return answer(
+                request, session(request, user, seconds(request, MAX_TOKEN_SECONDS), null, null, null), xml -> {});
+    }
+
+    /** Checks that the sender may start a session with its own rights. */
+    private static void requireOwnSession(IamRequest request, User user, Action action) {
         if (request.caller().temporary()) {
-            throw S3Error.ACCESS_DENIED.exception("Cannot call GetSessionToken with session credentials");
+            throw S3Error.ACCESS_DENIED.exception(
+                    "Cannot call " + request.required("Action") + " with session credentials");
         }
         // As on Amazon's STS, no policy needs to allow it: the session has no more rights than its user.
         ConditionContext context = ConditionContextBuilder.of(request.call());
-        if (request.caller().requester().decide(Action.GET_SESSION_TOKEN, UserActions.arn(user), context)
-                == PolicyDecision.DENY) {
-            throw Authorizer.denied(request.call(), Action.GET_SESSION_TOKEN, UserActions.arn(user));
+        if (request.caller().requester().decide(action, UserActions.arn(user), context) == PolicyDecision.DENY) {
+            throw Authorizer.denied(request.call(), action, UserActions.arn(user));
         }
-        int seconds = request.number("DurationSeconds", USUAL_SECONDS, MIN_SECONDS, MAX_TOKEN_SECONDS);
-        return answer(request, user, seconds, null, xml -> {});
     }
 
-    private static CompletableFuture<Response> answer(
+    static int seconds(IamRequest request, int max) {
+        return request.number("DurationSeconds", USUAL_SECONDS, MIN_SECONDS, max);
+    }
+
+    /** Returns a session with a new key. */
+    static StsSession session(
             IamRequest request,
             User user,
             int seconds,
             StsSession.@Nullable AssumedRole role,
-            Consumer<XmlWriter> more) {
+            @Nullable String parentKey,
+            StsSession.@Nullable WebUser web) {
         User.AccessKey key = request.gateway().newAccessKey();
-        StsSession session = new StsSession(
+        return new StsSession(
                 key.accessKey(),
                 key.secretKey(),
                 user.id(),
                 user.settings().get(UserSettingNames.INCARNATION),
-                request.caller().key().subuser(),
+                web == null ? request.caller().key().subuser() : "",
                 request.nowMs() + seconds * 1000L,
-                role);
+                role,
+                parentKey,
+                web);
+    }
+
+    static CompletableFuture<Response> answer(IamRequest request, StsSession session, Consumer<XmlWriter> more) {
         return new SessionTokens(request.gateway())
                 .seal(session)
                 .thenApply(token -> request.answer(xml -> {
@@ -158,7 +241,17 @@ final class StsActions {
                 }));
     }
 
-    private static String arn(String owner, String role, String session) {
+    static void write(XmlWriter xml, Role role, StsSession.AssumedRole assumed) {
+        write(xml, arn(role.owner(), role.name(), assumed.session()), assumed, role.id() + ":" + assumed.session());
+    }
+
+    static void write(XmlWriter xml, String arn, StsSession.AssumedRole assumed, String id) {
+        xml.start("AssumedRoleUser").text("Arn", arn).text("AssumedRoleId", id).end("AssumedRoleUser");
+        int size = assumed.policies().stream().mapToInt(String::length).sum();
+        xml.text("PackedPolicySize", size * 100 / MAX_POLICY);
+    }
+
+    static String arn(String owner, String role, String session) {
         return new Arn("aws", "sts", "", owner, "assumed-role/" + role + "/" + session).toString();
     }
 
