@@ -5,6 +5,7 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.daemon.GatewayServer;
 import io.spirula.rgw.daemon.GatewaySettings;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.http.TlsCertificate;
@@ -45,6 +46,10 @@ public final class ConsoleGateway implements AutoCloseable {
     /** Returns the console's URL, which ends with a slash. */
     public String url() {
         return url;
+    }
+
+    public GatewayStorageLayer storage() {
+        return server.objects();
     }
 
     public String s3Url() {

@@ -13,6 +13,7 @@ import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -52,26 +53,32 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
                         .connect();
                 RadosStore store = RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT)
                         .get()) {
-            var encryption = new EncryptionSettings(false, ConfiguredKmsKeys.parse(""));
-            GatewayStorageLayer gateway = GatewayStorageLayer.open(
-                            store, reactor.clock(), new SecureRandom(), Duration.ofMinutes(5), encryption)
-                    .get();
-            User owner = new User("owner", "Owner");
-            gateway.users().replace(null, owner).get();
-            Bucket draft = new Bucket(
-                    "", "large", "", owner.id(), Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
-            Bucket bucket = gateway.buckets().create(draft).get();
-            new LargeBucket(reactor, gateway.objects(bucket), Integer.parseInt(args[1])).run();
+            create(reactor, store, "large", Integer.parseInt(args[1])).measure();
         }
         reactor.close();
     }
 
-    private void run() throws Exception {
+    /** Creates a bucket with a number of empty objects. */
+    public static LargeBucket create(NettyReactor reactor, GatewayStore store, String name, int keys) throws Exception {
+        var encryption = new EncryptionSettings(false, ConfiguredKmsKeys.parse(""));
+        GatewayStorageLayer gateway = GatewayStorageLayer.open(
+                        store, reactor.clock(), new SecureRandom(), Duration.ofMinutes(5), encryption)
+                .get();
+        User owner = new User("owner", "Owner");
+        gateway.users().replace(null, owner).get();
+        Bucket draft =
+                new Bucket("", name, "", owner.id(), Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
+        Bucket bucket = gateway.buckets().create(draft).get();
+        LargeBucket large = new LargeBucket(reactor, gateway.objects(bucket), keys);
         long began = System.nanoTime();
-        onReactor(this::fill);
+        large.onReactor(large::fill);
         System.out.printf("%d keys written in %.0f s%n", keys, (System.nanoTime() - began) / 1e9);
 
-        began = System.nanoTime();
+        return large;
+    }
+
+    private void measure() throws Exception {
+        long began = System.nanoTime();
         int found = onReactor(this::listAll);
         System.out.printf("%d keys listed by pages of 1000 in %.0f s%n", found, (System.nanoTime() - began) / 1e9);
 

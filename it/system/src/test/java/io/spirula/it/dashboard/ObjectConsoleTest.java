@@ -1,0 +1,413 @@
+package io.spirula.it.dashboard;
+
+import static io.spirula.rgw.console.ConsoleClient.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.rgw.console.ConsoleClient;
+import io.spirula.rgw.console.ConsoleGateway;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.zone.SyncBacklog;
+import io.spirula.rgw.zone.SyncStatus;
+import io.spirula.rgw.zone.ZoneConfigStore;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Operates the S3 pages of a gateway's console in Chromium, by keyboard, and checks the results through the APIs. */
+class ObjectConsoleTest {
+    private static final String FILES = "input[type=file][multiple]";
+    private static final String CONFIRMATION = "Type the name to confirm";
+
+    @TempDir
+    static Path directory;
+
+    private static ConsoleGateway gateway;
+    private static ConsoleClient root;
+    private static Browser browser;
+    private static ConsoleUser user;
+
+    @BeforeAll
+    static void start() throws Exception {
+        browser = Browser.start(directory.resolve("profile"), ConsoleUser.WIDTH, ConsoleUser.HEIGHT);
+        browser.call(
+                "Browser.setDownloadBehavior",
+                Map.of(
+                        "behavior",
+                        "allow",
+                        "downloadPath",
+                        directory.resolve("downloads").toString()));
+        gateway = new ConsoleGateway(null);
+        gateway.storage().limitPuts(8 << 20); // Larger objects then take the paths of those above 5 GiB.
+        root = new ConsoleClient(HttpClient.newHttpClient(), gateway.url(), "")
+                .logIn(ConsoleGateway.ACCESS_KEY, ConsoleGateway.SECRET_KEY);
+        user = new ConsoleUser(browser);
+        browser.go(gateway.url());
+        user.logIn(ConsoleGateway.ACCESS_KEY, ConsoleGateway.SECRET_KEY);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) {
+            browser.close();
+            gateway.close();
+            root.http().shutdownNow();
+        }
+    }
+
+    @Test
+    void anAdministratorCreatesAUserABucketAndAKey() {
+        user.open("/s3-users");
+        form("Create user", "Create", "ID", "anna", "Full name", "Anna Schmidt");
+        user.submit("Close");
+        user.awaitText("Anna Schmidt");
+        user.inspect("s3-users");
+        user.open("/buckets");
+        form("Create bucket", "Create", "Name", "annas", "Owner", "anna");
+        user.awaitText("annas");
+        user.inspect("s3-buckets");
+        user.open("/s3-users/anna");
+        form("Create key", "Create");
+        String key = shown("Access key");
+        ConsoleClient anna = root.logIn(key, shown("Secret key"));
+        user.inspect("s3-key");
+        user.submit("Close");
+        ok(anna.s3("PUT", "annas", "k", "", "data"));
+        form("Total quota", "Save", "Size", "10 GiB");
+        user.awaitText("10 GiB");
+        form("Add inline policy", "Save", "Name", "read-reports");
+        user.awaitText("read-reports");
+        form("Edit", "Save", "Email", "anna@example.org");
+        user.awaitText("anna@example.org");
+        user.inspect("s3-user");
+        form("Delete " + key, "Delete", CONFIRMATION, key);
+        assertThat(anna.s3("GET", "annas", "k", "", "").statusCode()).isEqualTo(401);
+        user.press("Delete annas");
+        user.fill(CONFIRMATION, "annas");
+        user.toggle("Delete all its objects and versions");
+        user.submit("Delete");
+        user.awaitText("There are no buckets");
+        form("Delete", "Delete", CONFIRMATION, "anna");
+        assertThat(root.admin("GET", "user", "uid=anna").statusCode()).isEqualTo(404);
+        user.assertNoProblems(404);
+    }
+
+    @Test
+    void anObjectIsUploadedSharedDeletedAndRestored() throws IOException {
+        user.open("/buckets");
+        user.press("Create bucket");
+        user.fill("Name", "reports");
+        user.toggle("Keep versions");
+        user.submit("Create");
+        user.press("reports");
+        user.awaitText("This folder is empty");
+        String text = "quarter,region,revenue\nQ1,north,1200\nQ1,south,950\nQ2,north,1410\nQ2,south,1020\n";
+        browser.selectFiles(FILES, file("revenue.csv", text), file("README.md", "# Reports"), file("empty.log", ""));
+        file("2026/q1/january.csv", text);
+        browser.selectFiles("input[webkitdirectory]", directory.resolve("2026"));
+        file("drafts/old/plan.txt", "plan");
+        drop(directory.resolve("drafts"));
+        List.of("revenue.csv", "README.md", "empty.log", "2026/", "drafts/").forEach(ObjectConsoleTest::awaitRow);
+        assertThat(ok(root.s3("GET", "reports", "2026/q1/january.csv", "", ""))).isEqualTo(text);
+        assertThat(ok(root.s3("GET", "reports", "drafts/old/plan.txt", "", ""))).isEqualTo("plan");
+        user.inspect("s3-objects");
+
+        form("Share revenue.csv", "Create link");
+        String link = shown("Link");
+        user.submit("Close");
+        HttpResponse<String> shared = root.send("GET", link, "");
+        assertThat(ok(shared)).isEqualTo(text);
+        form("Delete revenue.csv", "Delete", CONFIRMATION, "revenue.csv");
+        assertThat(root.send("GET", link, "").statusCode()).isEqualTo(404);
+        user.press("Show deleted");
+        user.press("Versions of revenue.csv");
+        form("Restore version " + versionOf(shared), "Restore");
+        user.awaitText("Q2,south");
+        assertThat(ok(root.send("GET", link, ""))).isEqualTo(text);
+        user.inspect("s3-object");
+        user.press("Download");
+        assertThat(downloaded("revenue.csv")).hasContent(text);
+        user.assertNoProblems(404);
+    }
+
+    @Test
+    void aLargeFileSurvivesADamagedPartAndIsRestoredInParts() throws IOException {
+        createVersioned("backups");
+        String data = "0123456789a".repeat(800_000);
+        Path file = file("dump.txt", data);
+        user.open("/buckets/backups");
+        interceptSecondPart("window.stalled = true; this.abort = () => this.onloadend()");
+        browser.selectFiles(FILES, file);
+        browser.await("window.stalled");
+        user.awaitText("8 MiB of 8.4 MiB");
+        user.inspect("s3-upload");
+        user.press("Cancel all");
+        user.awaitNoText("dump.txt");
+        assertThat(ok(root.s3("GET", "backups", "", "uploads", ""))).doesNotContain("dump.txt");
+
+        interceptSecondPart("window.damaged = true; this.send(new Blob(['!', body.slice(1)]))");
+        browser.selectFiles(FILES, file);
+        awaitRow("dump.txt");
+        browser.await("window.damaged");
+        String version = versionOf(root.s3("HEAD", "backups", "dump.txt", "", ""));
+        ok(root.s3(
+                "PUT",
+                "backups",
+                "dump.txt",
+                "tagging",
+                "<Tagging><TagSet><Tag><Key>a b</Key><Value>c+d</Value></Tag></TagSet></Tagging>"));
+        ok(root.s3("PUT", "backups", "dump.txt", "", "replaced"));
+        user.press("dump.txt");
+        form("Restore version " + version, "Restore");
+        user.awaitText("8,800,000 bytes");
+        user.awaitText("text/plain");
+        assertThat(ok(root.s3("GET", "backups", "dump.txt", "", "")).equals(data))
+                .isTrue();
+        assertThat(ok(root.s3("GET", "backups", "dump.txt", "tagging", ""))).contains("a b", "c+d");
+        user.assertNoProblems(400);
+    }
+
+    @Test
+    void hostileNamesAndContentsDoNotRun() {
+        ok(root.s3("PUT", "hostile", "", "", ""));
+        String script = "<script>localStorage.ran=1</script>";
+        String name = "<img src=x onerror=localStorage.ran=1>%2F+?#&.html";
+        ok(root.s3(
+                "PUT", "hostile", "../" + name, "", script, "Content-Type", "text/html", "x-amz-meta-a", "<b>b</b>"));
+        ok(root.s3(
+                "PUT",
+                "hostile",
+                "a.svg",
+                "",
+                "<svg xmlns='http://www.w3.org/2000/svg'>" + script + "</svg>",
+                "Content-Type",
+                "image/svg+xml"));
+        byte[] gif = Base64.getDecoder().decode("R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7");
+        ok(root.s3("PUT", "hostile", "a.gif", "", new String(gif, StandardCharsets.ISO_8859_1)));
+        user.open("/buckets/hostile");
+        user.press("../");
+        user.press(name);
+        user.awaitText(script);
+        user.awaitText("<b>b</b>");
+        user.open("/buckets/hostile/object?key=a.gif");
+        browser.await("document.querySelector('img.preview')?.naturalWidth === 1");
+        user.open("/buckets/hostile/object?key=a.svg");
+        user.awaitText(script + "</svg>");
+        browser.go(gateway.url() + "api/rgw/s3?bucket=hostile&key=a.svg&query=response-content-disposition=inline");
+        assertThat(downloaded("a.svg")).content().contains(script);
+        assertThat(browser.evaluate("localStorage.ran ?? 'no'").asText()).isEqualTo("no");
+        user.assertNoProblems();
+    }
+
+    @Test
+    void aFolderIsPagedSearchedAndDeletedOnlyByItsName() {
+        createVersioned("logs");
+        for (int i = 100; i <= 200; i++) {
+            ok(root.s3("PUT", "logs", "old/day-" + i, "", ""));
+        }
+        List.of("old/\1", "old/<&> ", "older").forEach(key -> ok(root.s3("PUT", "logs", key, "", "")));
+        user.open("/buckets/logs?prefix=old/");
+        assertThat(browser.text()).contains("day-100").doesNotContain("day-200");
+        browser.evaluate("[...document.querySelectorAll('td button')].at(-1).focus()"); // Saves 400 presses of Tab.
+        user.press("Next page");
+        user.awaitText("day-200");
+        user.fill("Search by prefix", "day-15");
+        browser.press(Browser.Key.ENTER);
+        browser.await("document.querySelectorAll('tbody tr').length === 10");
+        user.open("/buckets/logs");
+        user.press("Delete old/");
+        user.press("Delete");
+        user.awaitText("The name does not match");
+        user.fill(CONFIRMATION, "old");
+        user.toggle("Delete all versions, too");
+        user.submit("Delete");
+        user.awaitNoText("old/");
+        assertThat(ok(root.s3("GET", "logs", "", "versions", "")))
+                .containsOnlyOnce("<Key>")
+                .contains("older");
+        user.assertNoProblems();
+    }
+
+    @Test
+    void theSettingsOfABucketChangeAndRulesKeepWhatTheFormDoesNotShow() {
+        ok(root.s3("PUT", "archive", "", "", ""));
+        user.open("/buckets/archive/settings");
+        form("Edit versioning", "Save");
+        user.press("Edit object lock");
+        user.choose("Retention of new versions", "Governance: privileged users can still delete");
+        user.fill("Period", "30");
+        user.submit("Enable");
+        form("Edit policy", "Save");
+        form("Edit quota", "Save", "Size", "2 TiB");
+        List.of("governance, 30 days", "arn:aws:s3:::archive/*", "2 TiB").forEach(user::awaitText);
+        user.inspect("s3-settings");
+
+        String tag = "<Tag><Key>kind</Key><Value>draft</Value></Tag>";
+        String date = "<Expiration><Date>2099-01-01T00:00:00Z</Date></Expiration>";
+        ok(root.s3(
+                "PUT",
+                "archive",
+                "",
+                "lifecycle",
+                "<LifecycleConfiguration><Rule><ID>drafts</ID><Status>Enabled</Status><Filter>" + tag + "</Filter>"
+                        + date + "</Rule></LifecycleConfiguration>"));
+        user.press("Lifecycle");
+        form("Edit drafts", "Save", "Prefix", "tmp/");
+        user.awaitText("prefix tmp/");
+        form("Add rule", "Save", "Name", "tidy", "Days until incomplete uploads are aborted", "7");
+        user.awaitText("Abort uploads after 7 days");
+        assertThat(ok(root.s3("GET", "archive", "", "lifecycle", "")))
+                .contains("<And><Prefix>tmp/</Prefix>" + tag, date);
+        user.inspect("s3-lifecycle");
+
+        user.open("/buckets/archive/cors");
+        form("Add rule", "Save", "Origins", "https://example.org", "Methods", "GET, PUT");
+        user.awaitText("https://example.org");
+        user.inspect("s3-cors");
+        form("Delete rule 1", "Delete", CONFIRMATION, "rule 1");
+        user.awaitText("There are no rules");
+        user.assertNoProblems(404);
+    }
+
+    @Test
+    void aManagedPolicyLetsAUserWorkInOnePrefix() throws IOException {
+        root.createUser("bob");
+        ok(root.s3("PUT", "homes", "", "", ""));
+        user.open("/s3-policies");
+        form("Create policy", "Create", "Name", "home");
+        form("Edit home", "Save", "Policy", """
+        {"Version": "2012-10-17", "Statement": [
+          {"Effect": "Deny", "Action": "s3:ListAllMyBuckets", "Resource": "*"},
+          {"Effect": "Allow", "Action": ["s3:GetObject", "s3:PutObject"],
+           "Resource": "arn:aws:s3:::homes/bob/*"},
+          {"Effect": "Allow", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::homes",
+           "Condition": {"StringLike": {"s3:prefix": "bob/*"}}}]}""");
+        user.inspect("s3-policies");
+        user.open("/s3-users/bob");
+        user.press("Attach policy");
+        user.choose("Policy", "home");
+        user.submit("Attach");
+        switchTo("bob", "bob-secret");
+        try {
+            assertThat(user.canPress("S3 users")).isFalse();
+            form("Open bucket", "Open", "Name", "homes", "Prefix", "bob/");
+            user.awaitText("This folder is empty");
+            browser.selectFiles(FILES, file("mine.txt", "only for Bob"));
+            user.press("mine.txt");
+            user.awaitText("only for Bob");
+            user.press("homes");
+            user.awaitText("You may not list these objects");
+            browser.selectFiles(FILES, file("other.txt", ""));
+            user.awaitText("Upload other.txt: Access");
+        } finally {
+            switchTo(ConsoleGateway.ACCESS_KEY, ConsoleGateway.SECRET_KEY);
+        }
+        user.open("/s3-users/bob");
+        form("Detach home", "Detach");
+        user.open("/s3-policies");
+        form("Delete home", "Delete", CONFIRMATION, "home");
+        user.awaitNoText("home");
+        user.assertNoProblems(403);
+    }
+
+    @Test
+    void theSitesPageShowsTheReplication() {
+        user.open("/sites");
+        user.awaitText("No replication to another site");
+        long now = System.currentTimeMillis();
+        var bucket = new SyncBacklog.BucketBacklog("reports", 1234, now - 90_000, "");
+        var backlog = new SyncBacklog(now, 1234, 5 << 20, now - 90_000, 0, List.of(bucket), List.of());
+        var peer = new SyncStatus.PeerZoneSyncStatus("paris", "no answer in time", "", "", 0, 0, backlog);
+        new ZoneConfigStore(gateway.storage().store().table(GatewayStorageLayer.ROOT))
+                .put(ZoneConfigStore.STATUS, new SyncStatus("a", now, now, new TreeMap<>(), List.of(peer)))
+                .join();
+        user.open("/sites?again");
+        List.of("no answer in time", "failing", "1,234", "5 MiB", "reports").forEach(user::awaitText);
+        user.inspect("s3-sites");
+        user.assertNoProblems();
+    }
+
+    /** Opens a dialog, fills pairs of a label and a text, and submits it. */
+    private static void form(String opener, String submit, String... fields) {
+        user.press(opener);
+        for (int i = 0; i < fields.length; i += 2) {
+            user.fill(fields[i], fields[i + 1]);
+        }
+        user.submit(submit);
+    }
+
+    private static void switchTo(String accessKey, String secretKey) {
+        user.open("/buckets");
+        user.press("Log out");
+        user.logIn(accessKey, secretKey);
+    }
+
+    /** Returns a text that a dialog offers for copying. */
+    private static String shown(String label) {
+        String field = "document.querySelector('dialog input[aria-label=\"" + label + "\"]')";
+        browser.await("!!" + field);
+        return browser.evaluate(field + ".value").asText();
+    }
+
+    private static void awaitRow(String name) {
+        browser.await("document.querySelector('tbody')?.innerText.includes(" + ConsoleUser.literal(name) + ")");
+    }
+
+    private static void drop(Path path) {
+        var data = Map.of("items", List.of(), "files", List.of(path.toString()), "dragOperationsMask", 1);
+        for (String type : List.of("dragEnter", "dragOver", "drop")) {
+            browser.call("Input.dispatchDragEvent", Map.of("type", type, "x", 700, "y", 700, "data", data));
+        }
+    }
+
+    /** Runs a script once in place of the request that sends the short last part of an upload. */
+    private static void interceptSecondPart(String script) {
+        browser.evaluate("""
+        (send => XMLHttpRequest.prototype.send = function (body) {
+          if (!(body?.size < 1e6)) return send.call(this, body);
+          XMLHttpRequest.prototype.send = send;
+          %s;
+        })(XMLHttpRequest.prototype.send)""".formatted(script));
+    }
+
+    private static void createVersioned(String bucket) {
+        ok(root.s3("PUT", bucket, "", "", ""));
+        ok(root.s3(
+                "PUT",
+                bucket,
+                "",
+                "versioning",
+                "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"));
+    }
+
+    private static String versionOf(HttpResponse<String> response) {
+        return response.headers().firstValue("x-amz-version-id").orElseThrow();
+    }
+
+    private static Path file(String name, String text) throws IOException {
+        Path file = directory.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, text);
+    }
+
+    private static Path downloaded(String name) {
+        Path file = directory.resolve("downloads").resolve(name);
+        long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (file.toFile().length() == 0 && System.nanoTime() < end) {
+            LockSupport.parkNanos(20_000_000);
+        }
+        return file;
+    }
+}
