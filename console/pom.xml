@@ -24,4 +24,16 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <!-- The console shows each failed health check with its entry in the runbook. -->
+        <directory>../docs/operate</directory>
+        <includes><include>health-checks.md</include></includes>
+        <targetPath>io/spirula/console/site</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -97,6 +97,7 @@
       <dependencies>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-crush</artifactId></dependency>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-console</artifactId></dependency>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId></dependency>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
       </dependencies>

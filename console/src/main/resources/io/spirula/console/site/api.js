@@ -11,6 +11,9 @@ export const url = (parts, ...values) => String.raw({ raw: parts }, ...values.ma
 
 /** Sends a request to the API and returns its JSON, or its text if it is not JSON. */
 export async function request(method, path, body) {
+  if (path.split('?')[0].split('/').some(segment => segment === '.' || segment === '..')) {
+    throw new ApiError(400, 'A browser cannot address the names "." and "..".'); // It would address the parent.
+  }
   const response = await fetch(path, {
     method,
     headers: body === undefined ? {} : { 'Content-Type': 'application/json' },

@@ -18,3 +18,10 @@ export function match(pattern, path) {
     return null; // The path is not correctly encoded.
   }
 }
+
+/** Returns the current address with other values in its query. An empty value removes its name. */
+export function withQuery(values) {
+  const { path, query } = parse(location.hash);
+  Object.entries(values).forEach(([name, value]) => (value === '' ? query.delete(name) : query.set(name, value)));
+  return `#${path}?${query}`;
+}

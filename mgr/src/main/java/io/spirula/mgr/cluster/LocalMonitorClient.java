@@ -346,8 +346,8 @@ public final class LocalMonitorClient {
     }
 
     /** Reads the newest entries of a channel of the cluster log, the oldest first. */
-    public void readLog(String channel, int count, Consumer<List<LogEntry>> reply) {
-        link.readLog(channel, count, onReactor(reply));
+    public void readLog(String channel, LogEntry.Level lowest, int count, Consumer<List<LogEntry>> reply) {
+        link.readLog(channel, lowest, count, onReactor(reply));
     }
 
     /** Reads the monitor's answer to {@code mon_status}. */

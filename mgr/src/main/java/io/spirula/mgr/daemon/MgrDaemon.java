@@ -64,6 +64,7 @@ import io.spirula.mgr.progress.ProgressTracker;
 import io.spirula.mgr.prometheus.PrometheusModule;
 import io.spirula.mgr.rbd.ImageMetrics;
 import io.spirula.mgr.rbd.RbdBackend;
+import io.spirula.mgr.rbd.RbdModuleConnection;
 import io.spirula.mgr.rbd.RbdSupportModule;
 import io.spirula.mgr.session.DaemonServer;
 import io.spirula.mgr.stats.DaemonReports;
@@ -208,19 +209,22 @@ public final class MgrDaemon implements MonToMgrInterface {
     /** Adds the modules crash, dashboard, volumes, rbd_support and prometheus. Returns the prometheus module. */
     private PrometheusModule addServiceModules(Config config, Clock clock) {
         modules.add("crash", r -> new CrashModule(store(), config, clock));
-        modules.add(
-                "dashboard", r -> new DashboardModule(cluster, monitor, reports, progress, config, r, env.random()));
+
         modules.add(
                 "volumes",
                 r -> new VolumesModule(
                         env.clients().subvolumes(), cluster, monitor, reports.pgMap(), context.monitorConfig(), r));
         RbdBackend.RbdBackendFactory images = env.clients().images();
-        Supplier<List<ImageMetrics.ImageIoSample>> samples = images == null
-                ? List::of
+        RbdSupportModule rbd = images == null
+                ? null
                 : modules.add(
-                                "rbd_support",
-                                r -> new RbdSupportModule(
-                                        images, cluster, monitor, progress, server, config, r, env.random()))::samples;
+                        "rbd_support",
+                        r -> new RbdSupportModule(images, cluster, monitor, progress, server, config, r, env.random()));
+        Supplier<List<ImageMetrics.ImageIoSample>> samples = rbd == null ? List::of : rbd::samples;
+        RbdModuleConnection connection = rbd == null ? null : rbd.connection();
+        modules.add(
+                "dashboard",
+                r -> new DashboardModule(cluster, monitor, reports, progress, connection, config, r, env.random()));
         return modules.add(
                 MgrModuleNames.PROMETHEUS,
                 r -> new PrometheusModule(

@@ -41,6 +41,10 @@ final class ApiError extends RuntimeException {
         return new ApiError(404, "not_found", detail);
     }
 
+    boolean isTimeout() {
+        return status == 504;
+    }
+
     HttpServerResponse response() {
         String detail = getMessage();
         Json json = Json.object().put("status", status).put("code", code).put("detail", detail == null ? "" : detail);

@@ -19,6 +19,7 @@ import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.progress.ProgressTracker;
+import io.spirula.mgr.rbd.RbdModuleConnection;
 import io.spirula.mgr.stats.DaemonReports;
 import io.spirula.mgr.stats.PgMap;
 import io.spirula.mgr.status.FsStatusCommand;
@@ -41,6 +42,7 @@ public final class DashboardModule implements ManagerModule {
     private final ModuleConfigKeyStore store;
     private final DaemonReports reports;
     private final ProgressTracker progress;
+    private final @Nullable RbdModuleConnection images;
     private final Config config;
     private final Reactor reactor;
     private final HttpToManagerBridge access;
@@ -65,6 +67,7 @@ public final class DashboardModule implements ManagerModule {
             LocalMonitorClient monitor,
             DaemonReports reports,
             ProgressTracker progress,
+            @Nullable RbdModuleConnection images,
             Config config,
             Reactor reactor,
             RandomGenerator random) {
@@ -72,6 +75,7 @@ public final class DashboardModule implements ManagerModule {
         this.monitor = monitor;
         this.reports = reports;
         this.progress = progress;
+        this.images = images;
         this.config = config;
         this.reactor = reactor;
         store = new ModuleConfigKeyStore(cluster, monitor);
@@ -166,6 +170,10 @@ public final class DashboardModule implements ManagerModule {
         proxy = new S3Proxy(reactor.clock());
         new RgwProxyRoutes(access, store, proxy, settings.tls()).register(routes);
         new HostAndConfigRoutes(access, hosts).register(routes);
+        new SubvolumeRoutes(access).register(routes);
+        if (images != null) {
+            new ImageRoutes(access, images).register(routes);
+        }
         new UpstreamUiRoutes(access).register(routes);
         OpenApiDocument.register(routes);
         return new ManagementApi(

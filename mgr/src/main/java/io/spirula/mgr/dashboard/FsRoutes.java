@@ -16,6 +16,23 @@ record FsRoutes(HttpToManagerBridge manager, FsStatusCommand statusCommand) {
                 "/api/cephfs/status",
                 "Returns the ranks, clients and pools of each file system, and the standby daemons",
                 c -> manager.read(this::status));
+        RouteParameter name = RouteParameter.required("name", RouteParameter.Type.STRING, "the name of a file system");
+        cephfs.post(
+                "/api/cephfs",
+                "Creates a file system with its pools",
+                c -> manager.change(c, "fs volume create", "name", c.text("name")),
+                name);
+        cephfs.delete(
+                "/api/cephfs/remove/{name}",
+                "Deletes a file system with its pools",
+                c -> manager.change(
+                        c,
+                        "fs volume rm",
+                        "vol_name",
+                        c.text("name"),
+                        "yes-i-really-mean-it",
+                        "--yes-i-really-mean-it"),
+                name);
     }
 
     private FsMap map() {

@@ -12,6 +12,7 @@ import io.spirula.common.control.FsMapJson;
 import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.control.ReadBalanceScore;
+import io.spirula.common.control.Runbook;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -50,6 +51,7 @@ record HealthRoutes(
         MetricsHistory history,
         Clock clock) {
     private static final int LOG_LINES = 30;
+    private static final int MAX_LOG_LINES = 1000;
     private static final int MAX_POINTS = 1000;
 
     void register(RouteTable routes) {
@@ -67,7 +69,12 @@ record HealthRoutes(
         forUsers.get("/api/task", "Lists running and finished tasks, such as recovery", c -> manager.read(this::tasks))
                 .optional("name", RouteParameter.Type.STRING, "ignored");
         routes.in(SecurityScope.LOG)
-                .get("/api/logs/all", "Returns the last lines of the cluster log and the audit log", c -> logs());
+                .get("/api/logs/all", "Returns the last lines of the cluster log and the audit log", this::logs)
+                .optional("lines", INTEGER, "the highest number of lines of each log; 30 by default")
+                .optional(
+                        "debug",
+                        RouteParameter.Type.BOOLEAN,
+                        "false to leave out debug lines, such as commands that only read");
         cluster.get("/api/monitor", "Returns the monitors and their quorum", c -> monitors());
         cluster.get(
                         "/api/history",
@@ -89,7 +96,7 @@ record HealthRoutes(
     }
 
     private Json tasks() {
-        List<Object> running = Json.list(progress.events(), e -> task(e).put("progress", (int) (100 * e.done())));
+        List<Object> running = Json.list(progress.events(), this::runningTask);
         List<Object> finished = new ArrayList<>();
         for (ProgressTracker.TrackedProgressEvent e : progress.completed()) {
             finished.add(task(e).put("end_time", TimestampFormat.utc(e.finishedAt()))
@@ -102,6 +109,12 @@ record HealthRoutes(
                     .put("exception", null));
         }
         return Json.object().put("executing_tasks", running.reversed()).put("finished_tasks", finished.reversed());
+    }
+
+    private Json runningTask(ProgressTracker.TrackedProgressEvent e) {
+        Duration remaining = e.remaining(clock.now());
+        return task(e).put("progress", (int) (100 * e.done()))
+                .put("remaining_seconds", remaining == null ? null : remaining.toSeconds());
     }
 
     private static Json task(ProgressTracker.TrackedProgressEvent e) {
@@ -122,7 +135,9 @@ record HealthRoutes(
                         "checks",
                         Json.list(
                                 health.checks().values(),
-                                check -> health.json(check, true).put("type", check.code())));
+                                check -> health.json(check, true)
+                                        .put("type", check.code())
+                                        .put("runbook", Runbook.anchor(check.code()))));
     }
 
     private Object minimal() {
@@ -245,12 +260,19 @@ record HealthRoutes(
                 .put("recovering_bytes_per_sec", delta.rate(Counter.BYTES_RECOVERED));
     }
 
-    private Object logs() {
-        return Json.object().put("clog", log("cluster")).put("audit_log", log("audit"));
+    private Object logs(ApiCall call) {
+        long lines = call.integer("lines", LOG_LINES);
+        if (lines < 1 || lines > MAX_LOG_LINES) {
+            throw ApiError.badRequest("'lines' must be from 1 to " + MAX_LOG_LINES);
+        }
+        LogEntry.Level lowest = call.get("debug").asBoolean(true) ? LogEntry.Level.DEBUG : LogEntry.Level.INFO;
+        return Json.object()
+                .put("clog", log("cluster", lowest, (int) lines))
+                .put("audit_log", log("audit", lowest, (int) lines));
     }
 
-    private Object log(String channel) {
-        List<LogEntry> entries = manager.await(done -> manager.monitor().readLog(channel, LOG_LINES, done));
+    private Object log(String channel, LogEntry.Level lowest, int lines) {
+        List<LogEntry> entries = manager.await(done -> manager.monitor().readLog(channel, lowest, lines, done));
         return Json.list(entries, ClusterMapJson::logEntry).reversed();
     }
 

@@ -39,7 +39,8 @@ record HostAndConfigRoutes(HttpToManagerBridge manager, HostInventory hosts) {
         ofHosts.get(
                 "/api/host/{hostname}", "Returns one host", c -> manager.read(() -> host(c.text("hostname"))), HOST);
         ofHosts.get("/api/host/{hostname}/devices", "Lists the devices of a host", c -> List.of(), HOST);
-        options.get("/api/cluster_conf", "Lists all options with their values", c -> options(OptionTable.sorted()));
+        options.get("/api/cluster_conf", "Lists all options with their values", this::allOptions)
+                .optional("used", BOOLEAN, "true for only the options that Spirula reads");
         options.get("/api/cluster_conf/filter", "Lists some options with their values", this::filter)
                 .required("names", STRING, "names of options, separated by commas");
         options.get(
@@ -84,6 +85,12 @@ record HostAndConfigRoutes(HttpToManagerBridge manager, HostInventory hosts) {
             throw ApiError.notFound("there is no option " + name);
         }
         return option;
+    }
+
+    private List<Json> allOptions(ApiCall call) {
+        return options(OptionTable.sorted().stream()
+                .filter(option -> !call.flag("used") || !option.description().isEmpty())
+                .toList());
     }
 
     private List<Json> options(Iterable<Option> wanted) {

@@ -1,14 +1,19 @@
 package io.spirula.mgr.dashboard;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.json.Jackson;
+import io.spirula.common.mgrlink.MonitorStateChange;
 import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -78,6 +83,29 @@ record HttpToManagerBridge(Reactor reactor, ClusterView cluster, LocalMonitorCli
      */
     void changeWithInput(ApiCall request, String input, String prefix, @Nullable Object... arguments) {
         run(call(request.caller(), Bytes.of(input), prefix, arguments), CommandAuthorizer.EVERYTHING);
+    }
+
+    /** Runs a Ceph command that only reads, with arguments as for {@link #change}, and returns its JSON. */
+    JsonNode query(ApiCall request, String prefix, @Nullable Object... arguments) {
+        CommandInvocation call = call(request.caller(), Bytes.EMPTY, prefix, arguments);
+        try {
+            return Jackson.mapper()
+                    .readTree(run(call, CommandAuthorizer.EVERYTHING).output().toArray());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Blocks until the monitors have committed a change.
+     *
+     * @throws ApiError if they refuse it
+     */
+    void commit(MonitorStateChange change) {
+        checked(await(done -> {
+            monitor.stage(change);
+            monitor.commit(done);
+        }));
     }
 
     private static CommandHandlerResult checked(CommandHandlerResult outcome) {

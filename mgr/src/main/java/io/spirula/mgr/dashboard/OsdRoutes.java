@@ -66,6 +66,8 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
         osd.get(one + "/smart", "Returns an OSD's SMART data, which Spirula does not read", c -> Json.object(), ID);
         osd.get("/api/pg", "Lists placement groups", this::listPgs)
                 .optional("state", STRING, "only PGs whose state contains this word; !clean for those without it")
+                .optional("pool", INTEGER, "only PGs of the pool with this id")
+                .optional("osd", INTEGER, "only PGs whose acting set has this OSD")
                 .optional("offset", INTEGER, "the number of PGs to skip")
                 .optional("limit", INTEGER, "the highest number of PGs; 100 by default");
     }
@@ -122,7 +124,10 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
 
     private Json limits() {
         OsdMap map = manager.state().osdMap();
-        return Json.object().put("nearfull_ratio", map.nearfullRatio()).put("full_ratio", map.fullRatio());
+        return Json.object()
+                .put("nearfull_ratio", map.nearfullRatio())
+                .put("backfillfull_ratio", map.backfillfullRatio())
+                .put("full_ratio", map.fullRatio());
     }
 
     private Set<String> flags() {
@@ -232,7 +237,8 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
             List<Object> page = new ArrayList<>();
             long found = 0;
             for (Map.Entry<PgId, PgStats> e : pgMap.pgs().entrySet()) {
-                if (mask == 0 || (e.getValue().state() & mask) != 0 != without) {
+                if ((mask == 0 || (e.getValue().state() & mask) != 0 != without)
+                        && isSelected(call, e.getKey(), e.getValue())) {
                     if (found >= offset && page.size() < limit) {
                         page.add(pgJson(e.getKey(), e.getValue()));
                     }
@@ -241,6 +247,12 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
             }
             return Json.object().put("total", found).put("pgs", page);
         });
+    }
+
+    private static boolean isSelected(ApiCall call, PgId pg, PgStats stats) {
+        return call.integer("pool", pg.pool()) == pg.pool()
+                && (!call.has("osd")
+                        || stats.mapping().acting().stream().anyMatch(osd -> osd == call.integer("osd", -1)));
     }
 
     private static Json pgJson(PgId pg, PgStats stats) {

@@ -208,6 +208,8 @@ record PoolRoutes(HttpToManagerBridge manager, PgMap pgMap, ReadBalanceScore bal
     }
 
     private @Nullable Object create(ApiCall call) {
+        // The command accepts an existing pool, whose settings this request would then replace.
+        refuseIf(map().poolId(call.text("pool")) >= 0, Errno.EEXIST, "the pool exists already");
         Map<String, Object> arguments = new TreeMap<>(Map.of(
                 "pool", call.text("pool"),
                 "pg_num", call.integer("pg_num", 0),

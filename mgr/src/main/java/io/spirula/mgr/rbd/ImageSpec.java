@@ -22,7 +22,7 @@ public record ImageSpec(String pool, String namespace, String image) {
      *
      * @throws CommandException with EINVAL if the text is malformed
      */
-    static ImageSpec parse(String text, String defaultPool) {
+    public static ImageSpec parse(String text, String defaultPool) {
         Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
             throw new CommandException(Errno.EINVAL, "Invalid image spec: " + CommandInvocation.shown(text));

@@ -4,11 +4,13 @@ import io.spirula.common.command.CommandException;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.mgr.RbdImageIoStats;
+import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +97,9 @@ public interface RbdBackend {
 
     /** Takes a mirror snapshot. Does nothing if the image is gone, or is not primary any more. */
     CompletableFuture<Void> snapshot(MirroredImage image);
+
+    /** Runs blocking work in the pool and namespace of an image, on a thread of its own. */
+    <T> CompletableFuture<T> inNamespace(ImageSpec spec, Function<RbdPoolNamespace, T> work);
 
     /** Cancels the tasks in flight and disconnects from the cluster. */
     void close();

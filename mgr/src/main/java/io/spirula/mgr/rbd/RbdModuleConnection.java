@@ -18,6 +18,7 @@ import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.AsyncModuleCommandHandler;
 import io.spirula.mgr.module.ModuleCephxKey;
 import io.spirula.mgr.module.ModuleCommandQueue;
+import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -140,6 +141,11 @@ public final class RbdModuleConnection {
     /** Returns the names of a pool's images. The result completes on any thread. */
     public CompletableFuture<Map<RbdImageIoStats.ImageId, String>> names(String pool) {
         return connect().thenCompose(connected -> connected.names(pool));
+    }
+
+    /** Works like {@link RbdBackend#inNamespace}. The result completes on any thread. */
+    public <T> CompletableFuture<T> inNamespace(ImageSpec spec, Function<RbdPoolNamespace, T> work) {
+        return connect().thenCompose(connected -> connected.inNamespace(spec, work));
     }
 
     /** Returns the rbd backend, or null if the module has no cephx key yet. Reconnects if the key has changed. */

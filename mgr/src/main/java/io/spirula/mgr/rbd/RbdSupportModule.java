@@ -49,6 +49,10 @@ public final class RbdSupportModule implements ManagerModule {
         metrics = new ImageMetrics(config, reactor, client::names);
     }
 
+    public RbdModuleConnection connection() {
+        return client;
+    }
+
     /** Returns the I/O counters of the rbd images that are exported to Prometheus. */
     public List<ImageMetrics.ImageIoSample> samples() {
         return metrics.samples();

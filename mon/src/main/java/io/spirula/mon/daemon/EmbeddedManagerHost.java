@@ -366,8 +366,8 @@ final class EmbeddedManagerHost {
         }
 
         @Override
-        public void readLog(String channel, int count, Consumer<List<LogEntry>> reply) {
-            offer(() -> reply.accept(log.last(count, LogEntry.Level.DEBUG.code(), channel, MonCaps.ALL)));
+        public void readLog(String channel, LogEntry.Level lowest, int count, Consumer<List<LogEntry>> reply) {
+            offer(() -> reply.accept(log.last(count, lowest.code(), channel, MonCaps.ALL)));
         }
 
         @Override

@@ -1,12 +1,15 @@
 package io.spirula.mon.daemon;
 
 import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyType;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.mgrlink.MgrModuleIdentity;
 import io.spirula.common.mgrlink.MonitorStateChange;
 import io.spirula.common.mgrlink.MonitorStateSnapshot;
@@ -75,10 +78,21 @@ record ManagerChangeApplier(
                 yield CommandHandlerResult.committed("");
             }
             case MonitorStateChange.CreateModuleCephxKey c -> createKey(c.client());
+            case MonitorStateChange.EnableSelfManagedSnaps c -> enableSelfManagedSnaps(c.pool());
             case MonitorStateChange.RunSubvolumeAuthCommand c -> subvolumeKeys().run(c.call(), c.location());
             case MonitorStateChange.RenameVolumePools c ->
                 new VolumePoolRenamer(osdmap, mdsmap, subvolumeKeys()).rename(c.call());
         };
+    }
+
+    private CommandHandlerResult enableSelfManagedSnaps(long id) {
+        PgPool pool = orMissing(osdmap.pendingMap().pool(id), "no such pool");
+        invalidIf(mdsmap.pending().usesPool(id), "a file system uses the pool");
+        invalidIf(pool.isPoolSnapsMode(), "the pool has pool snapshots");
+        if (!pool.isUnmanagedSnapsMode()) {
+            osdmap.changePool(id, pool.toBuilder().flag(PoolFlag.SELFMANAGED_SNAPS, true));
+        }
+        return CommandHandlerResult.committed("");
     }
 
     private SubvolumeAuthCommands subvolumeKeys() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.mgrlink.MonitorStateSnapshot;
@@ -183,7 +184,10 @@ class UnreliableManagerTest {
     @Test
     void aManagerCannotQueueCallsForTheMonitorWithoutLimit() {
         AtomicInteger answers = new AtomicInteger();
-        Runnable read = () -> mon.mgr().store().monitor().readLog("audit", 1, entries -> answers.incrementAndGet());
+        Runnable read = () -> mon.mgr()
+                .store()
+                .monitor()
+                .readLog("audit", LogEntry.Level.DEBUG, 1, entries -> answers.incrementAndGet());
         for (int i = 0; i < EmbeddedManagerHost.OFFERED_MAX + 3; i++) {
             read.run();
         }

@@ -73,7 +73,7 @@ public interface MgrToMonInterface {
     void log(LogEntry.Level level, String channel, String text);
 
     /** Reads the newest entries of a channel of the cluster log, the oldest first. */
-    void readLog(String channel, int count, Consumer<List<LogEntry>> reply);
+    void readLog(String channel, LogEntry.Level lowest, int count, Consumer<List<LogEntry>> reply);
 
     /** Computes the OSD map that a command would make, and changes nothing. The output is the encoded map. */
     void previewOsdMap(List<String> words, Consumer<CommandHandlerResult> reply);

@@ -22,6 +22,12 @@ public sealed interface MonitorStateChange {
     record CreateModuleCephxKey(MgrModuleIdentity client) implements MonitorStateChange {}
 
     /**
+     * Rules out pool snapshots in a pool, before an administrator creates an rbd image there. The manager's rbd client
+     * may not do that by taking the first snapshot id, because it also works for tenants.
+     */
+    record EnableSelfManagedSnaps(long pool) implements MonitorStateChange {}
+
+    /**
      * Runs {@code fs subvolume authorize}, {@code deauthorize} or {@code authorized_list} for a subvolume whose
      * location the manager has looked up. The monitor reads and changes the cephx keys in one step, so that it cannot
      * overwrite a concurrent change of a key.

@@ -1,2 +1,23 @@
-export const pages = [];
-export const administrationPages = [];
+import { accounts } from './accounts.js';
+import { fileSystem, fileSystems } from './file-systems.js';
+import { health } from './health.js';
+import { image, images } from './images.js';
+import { log } from './log.js';
+import { monitors } from './monitors.js';
+import { options } from './options.js';
+import { crushBucket, osd, osds } from './osds.js';
+import { overview } from './overview.js';
+import { pg, pgs } from './pgs.js';
+import { pool, pools } from './pools.js';
+import { subvolume } from './subvolumes.js';
+
+export { Status } from './health.js';
+
+const live = page => ({ periodMs: 5000, ...page });
+
+/** Pages that run commands are not live, because the audit log records each command. */
+export const pages = [
+  ...[overview, health, osds, osd, crushBucket, monitors, pools, pool, pgs, images, image, fileSystems].map(live),
+  pg, fileSystem, subvolume,
+];
+export const administrationPages = [options, live(log), accounts];

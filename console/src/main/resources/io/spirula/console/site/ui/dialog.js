@@ -41,7 +41,8 @@ export const showDialog = ({ title, content, wide, actions }) => open(title, wid
  * @param options an object with these fields:
  *   title; text: content above the fields; fields: see control(); wide;
  *   submit: the label of the button; danger: whether it is red;
- *   run(values): makes the change; done: the text of a toast; next: the page to open afterwards.
+ *   run(values): makes the change; done: the text of a toast, or a function that makes it from the result;
+ *   next: the page to open afterwards.
  * @returns a promise of the result of run (true if it has none), or of undefined if the user cancels
  */
 export const formDialog = options =>
@@ -68,7 +69,7 @@ function Form({ text, fields = [], submit = 'Save', danger, run, done, next, clo
       }
       close(result ?? true);
       if (done) {
-        toast(done);
+        toast(typeof done === 'function' ? done(result) : done);
       }
     } catch (e) {
       setStatus({ error: e.message });

@@ -1,3 +1,4 @@
+import { navigate, withQuery } from '../router.js';
 import { count } from './format.js';
 import { h, useState } from './view.js';
 import { button, icon } from './widgets.js';
@@ -15,17 +16,19 @@ const compare = (a, b) =>
  *     numeric; wrap, for long texts; minor, to hide it on a phone;
  *   name(row): a unique name, by default the value of the first column;
  *   actions(row): objects with label, icon and run();
+ *   collapsed(row): whether to hide a row of a tree, unless the user filters or sorts;
  *   empty: the text for no rows; tools, footer: more content; pageSize;
  *   filter, sort: false to turn them off, as for rows that the server pages.
  */
 export const table = options => h(Table, { key: options.title, ...options });
 
-function Table({ title, rows, name, actions, empty, tools, footer, pageSize = 50, filter = true, sort = true, ...more }) {
+function Table({ title, rows, name, actions, empty, tools, footer, collapsed, ...more }) {
+  const { pageSize = 50, filter = true, sort = true } = more;
   const columns = more.columns.filter(Boolean);
   const [text, setText] = useState('');
   const [order, setOrder] = useState(null);
   const [wanted, setOffset] = useState(0);
-  const matching = arrange(rows, columns, text, order);
+  const matching = text || order ? arrange(rows, columns, text, order) : rows.filter(row => !collapsed?.(row));
   const offset = wanted < matching.length ? wanted : 0;
   const nameOf = name ?? columns[0].value;
 
@@ -72,6 +75,12 @@ export const pager = (offset, pageSize, total, move) => [
   button('Previous', () => move(Math.max(0, offset - pageSize)), { disabled: offset === 0 }),
   button('Next', () => move(offset + pageSize), { disabled: offset + pageSize >= total }),
 ];
+
+/** Returns a pager that keeps its offset in the address, for rows that the server pages. False if all rows fit. */
+export function queryPager(query, pageSize, total) {
+  const offset = Number(query.get('offset'));
+  return (total > pageSize || offset > 0) && pager(offset, pageSize, total, to => navigate(withQuery({ offset: to })));
+}
 
 const classes = column => ['numeric', 'wrap', 'minor'].filter(name => column[name]).join(' ');
 

@@ -68,3 +68,8 @@ export function fill(fraction, label) {
   const kind = (fraction >= 0.95 && 'danger') || (fraction >= 0.85 && 'warning') || 'primary';
   return h('div.fill', {}, progress(fraction, label, kind), h('span', {}, percent(fraction)));
 }
+
+/** Returns a list outside of a form that calls pick(value). An option is a value or [value, label]. */
+export const picker = (label, options, value, pick) =>
+  h('select.form-select', { 'aria-label': label, value, onChange: event => pick(event.target.value) },
+    options.map(option => [option].flat()).map(([key, text = key]) => h('option', { value: key }, text)));

@@ -44,11 +44,11 @@ final class ManagedCluster implements AutoCloseable {
     }
 
     static ManagedCluster start(int monitors) {
-        return new ManagedCluster(InProcessCluster.builder()
-                .monitors(monitors)
-                .osds(3)
-                .option("mon tick interval", "1")
-                .start());
+        return start(InProcessCluster.builder().monitors(monitors).osds(3));
+    }
+
+    static ManagedCluster start(InProcessCluster.Builder builder) {
+        return new ManagedCluster(builder.option("mon tick interval", "1").start());
     }
 
     private void user(String name, String role) {

@@ -81,6 +81,7 @@ class SampleTest {
                 "erasure",
                 "common/core",
                 "common/server",
+                "console",
                 "librados",
                 "rbd",
                 "mgr",

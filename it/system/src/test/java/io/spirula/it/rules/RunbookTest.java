@@ -2,8 +2,8 @@ package io.spirula.it.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.control.Runbook;
 import io.spirula.common.pg.stats.OsdStat;
-import io.spirula.mon.health.Runbook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -80,7 +80,7 @@ public final class LibradosRbdBackend implements RbdBackend {
      * The errnos that abort the listing of a whole pool, such as timeouts and missing permissions. Other errors concern
      * only one namespace, which is then skipped.
      */
-    private static final Set<Integer> TEMPORARY =
+    static final Set<Integer> TEMPORARY =
             Set.of(Errno.ETIMEDOUT, Errno.ESHUTDOWN, Errno.EINTR, Errno.EAGAIN, Errno.EPERM, Errno.EACCES);
 
     /**
@@ -175,7 +175,7 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     /** Returns the namespaces of a pool that may have images, including the default one. */
-    private static List<String> namespaces(RbdPoolNamespace pool) {
+    static List<String> namespaces(RbdPoolNamespace pool) {
         List<String> all = new ArrayList<>(List.of(""));
         all.addAll(pool.names("rbd_namespace", "namespace_list", NAMES_MAX, in -> in.list(Decoder::string)));
         return all;
@@ -435,6 +435,11 @@ public final class LibradosRbdBackend implements RbdBackend {
                         .take(Math.clamp(kept, 3, 1000));
             }
         });
+    }
+
+    @Override
+    public <T> CompletableFuture<T> inNamespace(ImageSpec spec, Function<RbdPoolNamespace, T> work) {
+        return call(client -> work.apply(open(client, spec.pool(), spec.namespace())));
     }
 
     private RbdPoolNamespace open(Rados client, ImageTask task) {

@@ -1,4 +1,4 @@
-package io.spirula.mon.health;
+package io.spirula.common.control;
 
 import java.util.Locale;
 

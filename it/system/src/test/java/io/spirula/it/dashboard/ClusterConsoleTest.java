@@ -1,0 +1,293 @@
+package io.spirula.it.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.it.interop.Await;
+import io.spirula.it.tier.SystemTier;
+import io.spirula.librados.RadosInternals;
+import io.spirula.rbd.Image;
+import io.spirula.rbd.Rbd;
+import io.spirula.rbd.SnapshotInfo;
+import io.spirula.testing.InProcessCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Operates the console's cluster pages in Chromium, by keyboard. With the system property {@code screenshots} set to a
+ * directory, the test writes the pictures of docs/operate/console.md there.
+ */
+@SystemTier
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ClusterConsoleTest {
+    private static final String HOSTILE = "<img src=x onerror=alert(1)> \"%2F+?#&";
+
+    private static ManagedCluster cluster;
+    private static Browser browser;
+    private static ConsoleUser user;
+
+    @BeforeAll
+    static void start(@TempDir Path profile) throws IOException {
+        browser = Browser.start(profile, ConsoleUser.WIDTH, ConsoleUser.HEIGHT);
+        user = new ConsoleUser(browser);
+        cluster = ManagedCluster.start(InProcessCluster.builder().osds(4).mds(1).poolPlacementGroups(4));
+        for (int osd = 0; osd < 4; osd++) {
+            run("{'prefix':'osd crush move','name':'osd.%d','args':['root=default','host=node%d']}"
+                    .formatted(osd, 1 + osd / 2));
+        }
+        run("{'prefix':'osd crush rm','name':'localhost'}");
+        cluster.rados().createPool("photos");
+        run("{'prefix':'osd pool application enable','pool':'photos','app':'rgw'}");
+        for (int i = 0; i < 20; i++) {
+            cluster.rados().ioCtx("photos").writeFull("photo" + i, new byte[100_000]);
+        }
+        browser.go(cluster.url());
+        user.awaitText("Log in to your cluster");
+        user.inspect("login");
+        user.logIn(ManagedCluster.ADMIN, ManagedCluster.PASSWORD);
+    }
+
+    @AfterAll
+    static void stop() {
+        try (var _ = cluster;
+                var _ = browser) {
+            // Closes those that have started.
+        }
+    }
+
+    @AfterEach
+    void thereIsNoScriptErrorAndNoSeriousFinding() {
+        user.assertNoProblems();
+    }
+
+    private static String run(String command) {
+        return cluster.run(command.replace('\'', '"'), "");
+    }
+
+    private static OsdMap map() {
+        return RadosInternals.latestOsdMap(cluster.rados());
+    }
+
+    private static PgPool pool(String name) {
+        return Objects.requireNonNull(map().pool(map().poolId(name)));
+    }
+
+    private static void create(String kind, String name) {
+        user.press("Create " + kind);
+        user.fill("Name", name);
+        user.submit("Create");
+    }
+
+    private static void delete(String button, String name) {
+        user.press(button);
+        user.fill("Type the name to confirm", name);
+        user.submit("Delete");
+    }
+
+    private static void inspect(String name, String text) {
+        user.awaitText(text);
+        user.inspect(name);
+    }
+
+    private static void awaitFirstRow(String text) {
+        browser.await("document.querySelector('tbody tr')?.innerText.includes(" + ConsoleUser.literal(text) + ")");
+    }
+
+    @Test
+    @Order(1)
+    void theOverviewShowsTheFiguresAndAFailedCheckItsRunbookEntry() {
+        user.open("/overview");
+        user.awaitText("OSDs up\n4 of 4");
+        user.awaitText("Objects\n20");
+        user.awaitText("Monitors\n1 of 1");
+        assertThat(browser.evaluate("document.querySelectorAll('.chart canvas').length")
+                        .asInt())
+                .isEqualTo(4);
+        cluster.cluster().stopOsd(2);
+        try {
+            inspect("overview", "1 osds down");
+            user.press("What to do");
+            inspect("health", "systemctl");
+            user.open("/pgs?state=!clean");
+            inspect("pgs", "Acting OSDs");
+            user.open("/pgs/1.0");
+            inspect("pg", "pg 1.0 is ");
+            user.open("/osds");
+            user.fill("Filter CRUSH tree", "osd down");
+            awaitFirstRow("osd.2");
+        } finally {
+            cluster.cluster().startOsd(2);
+        }
+        user.awaitText("Nothing matches"); // Only the periodic refresh can show that.
+        assertThat(browser.evaluate("document.activeElement.value").asText()).isEqualTo("osd down");
+        user.open("/monitors");
+        inspect("monitors", "in quorum");
+    }
+
+    @Test
+    @Order(2)
+    void anOsdIsTakenOutOnlyAfterItsPreview() {
+        cluster.cluster().awaitHealthy();
+        user.open("/osds");
+        user.inspect("osds");
+        user.press("Take out osd.3");
+        inspect("what-if", "No PG loses redundancy");
+        assertThat(browser.text()).containsPattern("Data to move\\s+[0-9.]+ [KM]iB in [1-4] PG");
+        assertThat(map().isIn(3)).isTrue();
+        user.submit("Apply");
+        assertThat(map().isIn(3)).isFalse();
+
+        user.press("node1");
+        inspect("host", "host node1");
+        user.press("Take out");
+        user.awaitText("4 PGs would stop serving");
+        browser.press(Browser.Key.ESCAPE);
+        browser.await("document.activeElement.ariaLabel === 'Take out'");
+        assertThat(map().isIn(0)).isTrue();
+
+        user.open("/osds/3");
+        user.inspect("osd");
+        user.press("Reweight");
+        user.fill("Reweight", "1");
+        user.submit("Preview");
+        user.submit("Apply");
+        assertThat(map().isIn(3)).isTrue();
+    }
+
+    @Test
+    void aPoolAndAnImageAreCreatedAndDeletedAndTheirNamesStayText() {
+        user.open("/pools");
+        user.press("Create pool");
+        user.fill("Name", "disks");
+        user.fill("Placement groups", "2");
+        user.inspect("create-pool");
+        user.submit("Create");
+        user.press("Name");
+        inspect("pools", "disks");
+        user.press("Name");
+        awaitFirstRow("photos");
+
+        user.open("/images");
+        create("image", HOSTILE);
+        inspect("images", HOSTILE);
+        user.press(HOSTILE);
+        create("snapshot", HOSTILE);
+        awaitFirstRow(HOSTILE);
+        user.inspect("image");
+        assertThat(browser.evaluate("document.querySelector('[onerror]') === null")
+                        .asBoolean())
+                .isTrue();
+        Rbd rbd = Rbd.of(cluster.rados().ioCtx("disks"));
+        try (Image image = rbd.openReadOnly(HOSTILE)) {
+            assertThat(image.size()).isEqualTo(10L << 30);
+            assertThat(image.snapshots()).extracting(SnapshotInfo::name).containsExactly(HOSTILE);
+        }
+        delete("Delete " + HOSTILE, HOSTILE);
+        delete("Delete", HOSTILE);
+        Await.that("the removal of the image", () -> rbd.list().toString(), "[]"::equals);
+
+        user.open("/log?channel=audit");
+        user.inspect("log");
+        user.fill("Filter Latest entries", "dashboard.admin rbd snap rm finished");
+        awaitFirstRow("onerror");
+
+        user.open("/pools/disks");
+        user.inspect("pool");
+        user.press("Change Copies");
+        user.fill("Copies", "2");
+        user.submit("Preview");
+        user.awaitText("2 PGs would lose redundancy");
+        assertThat(pool("disks").size()).isEqualTo(3);
+        user.submit("Apply");
+        assertThat(pool("disks").size()).isEqualTo(2);
+
+        user.press("Delete");
+        user.fill("Type the name to confirm", "photos");
+        user.press("Delete");
+        inspect("delete-pool", "The name does not match");
+        assertThat(map().poolNames()).containsValue("disks");
+        user.fill("Type the name to confirm", "disks");
+        user.submit("Delete");
+        assertThat(map().poolNames()).doesNotContainValue("disks");
+        user.assertNoProblems(404); // A periodic refresh may coincide with a deletion.
+    }
+
+    @Test
+    void aFileSystemGetsASubvolumeWithASnapshot() {
+        user.open("/file-systems");
+        create("file system", "shared");
+        inspect("file-systems", "active");
+        user.press("shared");
+        create("group", "team");
+        user.awaitText("team");
+        user.choose("Group", "team");
+        user.awaitText("Delete group");
+        create("subvolume", "home");
+        inspect("file-system", "home");
+        user.press("home");
+        create("snapshot", "monday");
+        user.press("Change quota");
+        user.fill("Quota", "2G");
+        user.submit("Save");
+        user.awaitText("/volumes/team/home/");
+        inspect("subvolume", "2 GiB");
+        delete("Delete monday", "monday");
+        delete("Delete", "home");
+        user.awaitText("This group has no subvolumes");
+    }
+
+    @Test
+    void anOptionIsSetAndReset() {
+        user.open("/options");
+        user.inspect("options");
+        user.fill("Filter All options", "osd_max_backfills");
+        user.press("Set osd_max_backfills");
+        user.fill("For", "osd/host:node1");
+        user.fill("Value", "7");
+        user.submit("Save");
+        assertThat(run("{'prefix':'config dump'}")).containsPattern("host:node1.*osd_max_backfills +7");
+        user.press("Reset osd_max_backfills for osd/host:node1");
+        user.submit("Reset");
+        assertThat(run("{'prefix':'config dump'}")).doesNotContain("osd_max_backfills");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aReadOnlyAccountGetsNoButtonsAndTheServerRefusesItsChanges() {
+        user.open("/accounts");
+        user.press("Create account");
+        user.fill("User", "cleo");
+        user.fill("Password", ManagedCluster.PASSWORD);
+        user.submit("Create");
+        inspect("accounts", "cleo");
+        user.press("Dark mode");
+        user.press("Log out");
+        user.logIn("cleo", ManagedCluster.PASSWORD);
+
+        user.open("/options");
+        user.awaitText("Your role does not permit this page");
+        user.open("/osds");
+        assertThat(user.canPress("osd.0")).isTrue();
+        assertThat(user.canPress("Take out osd.0")).isFalse();
+        assertThat(browser.evaluate("fetch('api/pool/photos', { method: 'DELETE' }).then(r => r.status)")
+                        .asInt())
+                .isEqualTo(403);
+
+        browser.resize(390, ConsoleUser.HEIGHT);
+        user.press("Menu");
+        user.press("Overview");
+        browser.resize(ConsoleUser.WIDTH, ConsoleUser.HEIGHT);
+        inspect("overview-dark", "Throughput");
+        user.assertNoProblems(401, 403); // A periodic refresh may coincide with the logout.
+    }
+}

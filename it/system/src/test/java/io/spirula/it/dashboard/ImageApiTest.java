@@ -1,0 +1,100 @@
+package io.spirula.it.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.it.interop.Await;
+import io.spirula.rbd.Image;
+import io.spirula.rbd.Rbd;
+import java.net.http.HttpResponse;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Manages rbd images through the management API. */
+class ImageApiTest {
+    private static ManagedCluster cluster;
+    private static String token;
+
+    @BeforeAll
+    static void start() {
+        cluster = ManagedCluster.start(1);
+        token = cluster.logIn(ManagedCluster.ADMIN);
+        String pool = "{'pg_num':1,'application_metadata':['rbd'],'pool_type':";
+        send("POST", "pool", pool + "'replicated','pool':'disks'}", 201);
+        send("POST", "pool", pool + "'replicated','pool':'snapped'}", 201);
+        send("POST", "command", "{'prefix':'osd pool mksnap','pool':'snapped','snap':'s'}", 200);
+        send("POST", "erasure_code_profile", "{'name':'small','k':'2','m':'1','crush-failure-domain':'osd'}", 201);
+        send(
+                "POST",
+                "pool",
+                pool + "'erasure','pool':'ec','erasure_code_profile':'small','flags':['ec_overwrites']}",
+                201);
+        send("POST", "pool", "{'pg_num':1,'pool_type':'replicated','pool':'other'}", 201);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static JsonNode send(String method, String path, String body, int status) {
+        HttpResponse<String> answer = cluster.send(method, "api/" + path, body.replace('\'', '"'), token);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+        return ManagedCluster.json(answer.body());
+    }
+
+    @Test
+    void anOpenImageWithADataPoolGrowsAndGetsSnapshotsButIsNotDeleted() {
+        String path = "block/image/disks%2Fvm";
+        send("POST", "block/image", "{'pool_name':'disks','name':'vm','size':4096,'data_pool':'ec'}", 201);
+        Rbd rbd = Rbd.of(cluster.rados().ioCtx("disks"));
+        try (Image image = rbd.open("vm")) {
+            image.write(0, Bytes.of("old"));
+            send("POST", path + "/snap", "{'snapshot_name':'s'}", 201);
+            image.write(0, Bytes.of("new"));
+            try (Image snapshot = rbd.openSnapshot("vm", "s")) {
+                assertThat(snapshot.read(0, 3).utf8()).isEqualTo("old");
+            }
+            send("PUT", path, "{'size':8192}", 200);
+            send("PUT", path, "{'size':1}", 400);
+            JsonNode described = send("GET", path, "", 200);
+            assertThat(described.path("size").asInt()).isEqualTo(8192);
+            assertThat(described.path("data_pool").asText()).isEqualTo("ec");
+            assertThat(described.at("/snapshots/0/size").asInt()).isEqualTo(4096);
+            send("DELETE", path + "/snap/s", "", 204);
+            send("DELETE", path, "", 409);
+        }
+        send("DELETE", path, "", 204);
+        Await.that("the removal of the image", () -> rbd.list().toString(), names -> !names.contains("vm"));
+    }
+
+    @Test
+    void aDamagedImageDoesNotHideTheOthersOfItsPage() {
+        for (String name : List.of("a", "page1", "page2", "page3", "page4")) {
+            send("POST", "block/image", "{'pool_name':'disks','size':1,'name':'" + name + "'}", 201);
+        }
+        cluster.rados().ioCtx("disks").remove("rbd_id.page2");
+        JsonNode page = send("GET", "block/image?pool_name=disks&search=page&offset=1&limit=2", "", 200)
+                .get(0);
+        assertThat(page.path("total").asInt()).isEqualTo(4);
+        assertThat(page.findValuesAsText("name")).containsExactly("page2", "page3");
+        assertThat(page.findValuesAsText("error")).singleElement().asString().contains("'page2' is incomplete");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            block/image | {'pool_name':'disks','name':'a/b','size':1}                   | 400 | must not contain
+            block/image | {'pool_name':'disks','name':'x','size':-1}                    | 400 | negative
+            block/image | {'pool_name':'disks','name':'x','size':1,'data_pool':'other'} | 400 | application rbd
+            block/image | {'pool_name':'snapped','name':'x','size':1}                   | 400 | pool snapshots
+            pool        | {'pool':'disks','pg_num':1,'pool_type':'replicated','size':2} | 409 | exists
+            """)
+    void aWrongCreationGetsItsReason(String path, String body, int status, String reason) {
+        assertThat(send("POST", path, body, status).path("detail").asText()).contains(reason);
+    }
+}

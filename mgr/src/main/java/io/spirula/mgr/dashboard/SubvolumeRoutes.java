@@ -1,0 +1,102 @@
+package io.spirula.mgr.dashboard;
+
+import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.dashboard.account.Role.SecurityScope;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The REST endpoints for subvolumes, their groups and their snapshots. Source: dashboard/controllers/cephfs.py. */
+record SubvolumeRoutes(HttpToManagerBridge manager) {
+    /** The number of a list's entries that get their {@code info}, which takes one command each. */
+    private static final int DESCRIBED_MAX = 50;
+
+    private static final String ALL = "/api/cephfs/subvolume";
+    private static final RouteParameter VOLUME =
+            RouteParameter.required("vol_name", STRING, "the name of a file system");
+    private static final RouteParameter NAME =
+            RouteParameter.required("subvol_name", STRING, "the name of a subvolume");
+    private static final RouteParameter IN_GROUP =
+            RouteParameter.optional("group_name", STRING, "the subvolume's group");
+    private static final RouteParameter GROUP = RouteParameter.required("group_name", STRING, "the name of a group");
+    private static final RouteParameter SNAPSHOT =
+            RouteParameter.required("snap_name", STRING, "the name of a snapshot");
+
+    void register(RouteTable routes) {
+        RouteTable fs = routes.in(SecurityScope.CEPHFS);
+        String groups = ALL + "/group/{vol_name}";
+        fs.get(groups, "Lists the subvolume groups", c -> query(c, "fs subvolumegroup ls"), VOLUME);
+        fs.post(ALL + "/group", "Creates a group", c -> change(c, "fs subvolumegroup create"), VOLUME, GROUP);
+        fs.delete(groups, "Deletes an empty group", c -> change(c, "fs subvolumegroup rm"), VOLUME, GROUP);
+
+        String snapshots = ALL + "/snapshot/{vol_name}/{subvol_name}";
+        RouteParameter[] subvolume = {VOLUME, NAME, IN_GROUP};
+        String described = ", the first " + DESCRIBED_MAX + " with their info";
+        fs.get(snapshots, "Lists snapshots" + described, c -> list(c, "fs subvolume snapshot", "snap_name"), subvolume);
+        fs.post(ALL + "/snapshot", "Creates a snapshot", c -> change(c, "fs subvolume snapshot create"), subvolume)
+                .with(SNAPSHOT);
+        fs.delete(snapshots, "Deletes a snapshot", c -> change(c, "fs subvolume snapshot rm"), subvolume)
+                .with(SNAPSHOT);
+
+        String volume = ALL + "/{vol_name}";
+        fs.get(volume, "Lists subvolumes" + described, c -> list(c, "fs subvolume", "sub_name"), VOLUME, IN_GROUP);
+        fs.get(volume + "/info", "Returns one subvolume", c -> query(c, "fs subvolume info"), subvolume);
+        fs.post(ALL, "Creates a subvolume", this::create, subvolume).optional("size", INTEGER, "the quota in bytes");
+        fs.put(volume, "Changes a quota", c -> change(c, "fs subvolume resize", "new_size", c.text("size")), subvolume)
+                .required("size", STRING, "a number of bytes, or infinite");
+        fs.delete(volume, "Deletes a subvolume with its files", c -> change(c, "fs subvolume rm"), subvolume);
+    }
+
+    private @Nullable Object create(ApiCall call) {
+        // The command would change the quota of an existing subvolume.
+        if (query(call, "fs subvolume ls").findValuesAsText("name").contains(call.text("subvol_name"))) {
+            throw ApiError.ofCommand(Errno.EEXIST, "the subvolume exists already");
+        }
+        return change(call, "fs subvolume create", "size", call.has("size") ? call.integer("size", 0) : null);
+    }
+
+    private JsonNode list(ApiCall call, String subject, String nameArgument) {
+        ArrayNode entries = JsonNodeFactory.instance.arrayNode();
+        for (String name : new TreeSet<>(query(call, subject + " ls").findValuesAsText("name"))) {
+            ObjectNode entry = entries.addObject().put("name", name);
+            try {
+                if (entries.size() <= DESCRIBED_MAX) {
+                    entry.set("info", query(call, subject + " info", nameArgument, name));
+                }
+            } catch (ApiError e) {
+                if (e.isTimeout()) {
+                    throw e;
+                }
+                entry.put("error", e.getMessage()); // A clone has no info until it is complete.
+            }
+        }
+        return entries;
+    }
+
+    private JsonNode query(ApiCall call, String prefix, @Nullable Object... more) {
+        return manager.query(call, prefix, arguments(call, more));
+    }
+
+    private @Nullable Object change(ApiCall call, String prefix, @Nullable Object... more) {
+        return manager.change(call, prefix, arguments(call, more));
+    }
+
+    /** Returns the names in a request as the arguments of a command, followed by {@code more}. */
+    private static @Nullable Object[] arguments(ApiCall call, @Nullable Object... more) {
+        List<@Nullable Object> all = new ArrayList<>();
+        Collections.addAll(all, "vol_name", call.text("vol_name"), "sub_name", call.find("subvol_name"));
+        Collections.addAll(all, "group_name", call.text("group_name").isEmpty() ? null : call.text("group_name"));
+        Collections.addAll(all, "snap_name", call.find("snap_name"));
+        Collections.addAll(all, more);
+        return all.toArray();
+    }
+}
