@@ -93,17 +93,17 @@ record ApiRoute(
      * match.
      */
     @Nullable
-    Map<String, String> match(String requested) {
+    Map<String, String> match(List<String> segments) {
         String[] pattern = path.split("/", -1);
-        String[] segments = requested.split("/", -1);
-        if (pattern.length != segments.length) {
+
+        if (pattern.length != segments.size()) {
             return null;
         }
         Map<String, String> values = new HashMap<>();
         for (int i = 0; i < pattern.length; i++) {
             if (pattern[i].startsWith("{")) {
-                values.put(pattern[i].substring(1, pattern[i].length() - 1), segments[i]);
-            } else if (!pattern[i].equals(segments[i])) {
+                values.put(pattern[i].substring(1, pattern[i].length() - 1), segments.get(i));
+            } else if (!pattern[i].equals(segments.get(i))) {
                 return null;
             }
         }

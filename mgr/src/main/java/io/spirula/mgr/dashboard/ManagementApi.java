@@ -76,9 +76,8 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToM
 
     private HttpServerResponse answer(HttpServerRequest request) {
         String method = request.method().equals("HEAD") ? "GET" : request.method();
-        String requested = request.path().endsWith("/")
-                ? request.path().substring(0, request.path().length() - 1)
-                : request.path();
+        List<String> segments = request.segments();
+        List<String> requested = segments.getLast().isEmpty() ? segments.subList(0, segments.size() - 1) : segments;
         Set<String> allowed = new TreeSet<>();
         for (ApiRoute route : routes) {
             Map<String, String> path = route.match(requested);

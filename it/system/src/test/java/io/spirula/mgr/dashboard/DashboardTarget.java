@@ -37,7 +37,7 @@ public final class DashboardTarget {
             TextRequest request = TextRequest.parse(text);
             HttpServerResponse response = api.handle(new HttpServerRequest(
                     request.method(),
-                    request.path(),
+                    request.path().replace("%", "%25"), // The HTTP server refuses malformed escapes.
                     request.query(),
                     request.headers(),
                     Bytes.of(request.body()).toArray(),

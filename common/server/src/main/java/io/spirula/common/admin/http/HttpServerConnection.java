@@ -273,7 +273,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
         }
         return new HttpServerRequest(
                 request.head.method().name(),
-                request.target.getPath(),
+                request.target.getRawPath(),
                 Objects.requireNonNullElse(request.target.getRawQuery(), ""),
                 headers,
                 request.body.toByteArray(),

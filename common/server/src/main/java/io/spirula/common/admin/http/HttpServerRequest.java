@@ -6,12 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request to an {@link HttpServer}.
  *
- * @param path the decoded path, which starts with a slash
+ * @param rawPath the path as it was sent, with valid escapes; it starts with a slash
  * @param query the text after the question mark as it was sent; empty if there is none
  * @param headers the headers' values; names are compared without regard to case
  * @param body the whole body; empty if it is streamed
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HttpServerRequest(
         String method,
-        String path,
+        String rawPath,
         String query,
         Map<String, List<String>> headers,
         byte[] body,
@@ -59,6 +60,18 @@ public record HttpServerRequest(
                     equals < 0 ? "" : URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
         }
         return values;
+    }
+
+    /** Returns the decoded path. */
+    public String path() {
+        return String.join("/", segments());
+    }
+
+    /** Returns the decoded segments of the path, which may contain slashes. The first one is empty. */
+    public List<String> segments() {
+        return Stream.of(rawPath.split("/", -1))
+                .map(segment -> URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8))
+                .toList();
     }
 
     /** Returns the first value of a header, or null if the request does not have it. */
