@@ -10,6 +10,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.console.ConsoleSite;
+import io.spirula.console.OidcLogin;
 import io.spirula.console.s3.S3Proxy;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
@@ -89,6 +90,7 @@ public final class DashboardModule implements ManagerModule {
     public void register(ManagerCommandDispatcher manager) {
         CommandCatalog commands = manager.catalog();
         new DashboardUserCommands(accounts, reactor.clock()).register(commands);
+        accounts.ssoSettings().register(commands);
         certificates.register(commands);
         RgwConnection.register(commands, store);
     }
@@ -155,10 +157,11 @@ public final class DashboardModule implements ManagerModule {
                 : null;
     }
 
-    private ManagementApi api(DashboardServerSettings settings) {
+    private HttpServer.Handler api(DashboardServerSettings settings) {
         RouteTable routes = new RouteTable();
         PgMap pgMap = reports.pgMap();
-        new LoginRoutes(access, accounts, settings, reactor.clock()).register(routes);
+        LoginRoutes logins = new LoginRoutes(access, accounts, settings, reactor.clock());
+        logins.register(routes);
         new UserRoutes(access, accounts).register(routes);
         new CommandRoute(access).register(routes);
         ReadBalanceScore balance = new ReadBalanceScore();
@@ -176,8 +179,9 @@ public final class DashboardModule implements ManagerModule {
         }
         new UpstreamUiRoutes(access).register(routes);
         OpenApiDocument.register(routes);
-        return new ManagementApi(
-                routes.all(), accounts, access, new ConsoleSite(ConsoleSite.Server.MANAGER, () -> false));
+        ConsoleSite site = new ConsoleSite(ConsoleSite.Server.MANAGER, () -> logins.provider() != null);
+        return new OidcLogin(
+                logins, new ManagementApi(routes.all(), accounts, access, site), reactor.clock(), accounts.random());
     }
 
     /**

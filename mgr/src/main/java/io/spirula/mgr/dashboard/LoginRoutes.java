@@ -2,17 +2,27 @@ package io.spirula.mgr.dashboard;
 
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
+import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.LogRateLimiter;
+import io.spirula.common.oidc.AuthorizationCodeFlow;
+import io.spirula.common.oidc.OidcClaims;
+import io.spirula.common.oidc.OidcClientSettings;
+import io.spirula.common.oidc.OidcException;
 import io.spirula.console.FailedLoginLimiter;
+import io.spirula.console.OidcLogin;
 import io.spirula.mgr.dashboard.account.DashboardUser;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
+import io.spirula.mgr.dashboard.account.SsoSessions;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
 /** The REST endpoints for logging in and out. Source: dashboard/controllers/auth.py. */
-final class LoginRoutes {
+final class LoginRoutes implements OidcLogin.Sessions {
     private final HttpToManagerBridge manager;
     private final DashboardUserStore accounts;
     private final DashboardServerSettings settings;
@@ -68,21 +78,21 @@ final class LoginRoutes {
                 limit.failed(attempt, clock.now());
                 ofAddress.failed(call.client(), clock.now());
                 // An unknown name may be a password in the wrong field.
-                audit(call, account == null ? "(unknown)" : username, "login failed");
+                audit(call.request(), account == null ? "(unknown)" : username, "login failed");
                 throw new ApiError(400, "invalid_credentials", "Invalid credentials");
             }
             limit.succeeded(attempt);
         } finally {
             comparing.release();
         }
-        audit(call, username, "login");
+        audit(call.request(), username, "login");
         String token = manager.read(() -> accounts.login(account, settings.tokenSeconds()));
         Json reply = user(account).put("token", token).put("pwdExpirationDate", account.expiresAt());
         return ManagementApi.json(201, reply).with("Set-Cookie", cookie(token));
     }
 
-    private void audit(ApiCall call, String username, String event) {
-        String line = "from='" + call.client() + "' user='" + username + "': dashboard " + event;
+    private void audit(HttpServerRequest request, String username, String event) {
+        String line = "from='" + request.client() + "' user='" + username + "': dashboard " + event;
         manager.reactor().execute(() -> manager.monitor().audit(line));
     }
 
@@ -95,7 +105,7 @@ final class LoginRoutes {
         return Json.object()
                 .put("username", account.username())
                 .put("permissions", CommandOutputFormats.object(account.permissions()))
-                .put("sso", false)
+                .put("sso", account.username().startsWith(SsoSessions.NAME_PREFIX))
                 .put("pwdUpdateRequired", account.mustChangePassword());
     }
 
@@ -115,8 +125,42 @@ final class LoginRoutes {
         if (outcome.result() < 0) {
             throw new ApiError(503, "unavailable", "the monitors are busy; try again");
         }
-        audit(call, call.user().username(), "logout");
+        audit(call.request(), call.user().username(), "logout");
         return ManagementApi.json(200, Json.object().put("redirect_url", "#/login"))
                 .with("Set-Cookie", cookie("") + "; Max-Age=0");
+    }
+
+    @Override
+    public @Nullable OidcClientSettings provider() {
+        return accounts.ssoSettings().find();
+    }
+
+    @Override
+    public boolean isSecure(HttpServerRequest request) {
+        return settings.tls();
+    }
+
+    @Override
+    public String open(HttpServerRequest request, OidcClientSettings provider, AuthorizationCodeFlow.Login login) {
+        OidcClaims claims = login.claims();
+        Optional<String> stored;
+        try {
+            stored = manager.await(done -> {
+                if (!provider.equals(provider())) {
+                    throw OidcException.invalid("The provider's settings have changed during the login.");
+                }
+                String token = accounts.ssoSessions().open(claims, provider.claim(), settings.tokenSeconds());
+                manager.monitor()
+                        .commit(outcome -> done.accept(outcome.result() < 0 ? Optional.empty() : Optional.of(token)));
+            });
+        } catch (ApiError e) {
+            throw OidcException.unavailable("The session cannot be stored: " + e.getMessage());
+        }
+        String cookie = cookie(stored.orElseThrow(() -> OidcException.unavailable("The monitors are busy.")));
+        audit(
+                request,
+                SsoSessions.NAME_PREFIX + claims.displayName(),
+                "login of the subject " + LogRateLimiter.printable(claims.subject()));
+        return cookie;
     }
 }

@@ -63,7 +63,7 @@ public final class GatewayConsole implements HttpServer.Handler, AutoCloseable {
     private final Reactor reactor;
     private final ConsoleSettings settings;
     private final ConsoleSessions sessions;
-    private final ConsoleSite site = new ConsoleSite(ConsoleSite.Server.GATEWAY, () -> false);
+    private final ConsoleSite site;
     private final S3Proxy proxy;
     private final CallerResolver callers;
     private final FailedLoginLimiter failuresOfKey = new FailedLoginLimiter(10);
@@ -80,6 +80,9 @@ public final class GatewayConsole implements HttpServer.Handler, AutoCloseable {
         this.gateway = gateway;
         this.reactor = reactor;
         this.settings = settings;
+        site = new ConsoleSite(
+                ConsoleSite.Server.GATEWAY,
+                () -> settings.service().webIdentity().operator() != null);
         sessions = new ConsoleSessions(gateway.clock(), random);
         callers = new CallerResolver(gateway);
         proxy = new S3Proxy(gateway.clock());
@@ -151,7 +154,8 @@ public final class GatewayConsole implements HttpServer.Handler, AutoCloseable {
                 }
             }
         }
-        return Json.object().put("username", session.user()).put("permissions", permissions);
+        String name = session.credentials().sessionToken() == null ? session.user() : "sso:" + user.displayName();
+        return Json.object().put("username", name).put("permissions", permissions);
     }
 
     private ProxyCaller caller(HttpServerRequest request, Session session) {

@@ -6,10 +6,12 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.console.OidcLogin;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.console.ConsoleEntrance;
 import io.spirula.rgw.console.ConsoleSettings;
 import io.spirula.rgw.console.GatewayConsole;
+import io.spirula.rgw.console.WebIdentitySessions;
 import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.ConnectionAdmission;
@@ -240,8 +242,10 @@ public final class GatewayServer implements AutoCloseable {
         URI entrance = URI.create("http://127.0.0.1:" + port);
         var settings = new ConsoleSettings(certificate != null, s3Port, s3Url, entrance, secret, options);
         console = new GatewayConsole(gateway, reactor, new SecureRandom(), settings);
+        var handler =
+                new OidcLogin(new WebIdentitySessions(console, settings), console, gateway.clock(), new SecureRandom());
         consoleServer =
-                HttpServer.listenWithEngines(address, certificate == null ? null : certificate::newEngine, console);
+                HttpServer.listenWithEngines(address, certificate == null ? null : certificate::newEngine, handler);
         keepReloading(certificate, consoleServer.address());
         return consoleServer.address().getPort();
     }

@@ -17,10 +17,15 @@ public interface OidcTransport {
             if (status != 200) {
                 throw OidcException.unavailable(source + " answers with the status " + status + ".");
             }
+            return object(source);
+        }
+
+        /** Returns the JSON object in the body, whatever the status is. */
+        Map<String, Object> object(URI source) {
             try {
                 return Objects.requireNonNull(JSONObjectUtils.parse(body));
             } catch (ParseException | RuntimeException e) {
-                throw OidcException.unavailable(source + " does not answer with a JSON object.");
+                throw OidcException.unavailable(source + " answers with the status " + status + " and no JSON object.");
             }
         }
     }

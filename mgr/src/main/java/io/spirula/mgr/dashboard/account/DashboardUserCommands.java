@@ -101,6 +101,9 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
         invalidIf(
                 username.isBlank() || username.length() > DashboardUser.MAX_NAME || call.hasUnprintableArgument(),
                 "a user's name has 1 to " + DashboardUser.MAX_NAME + " characters and no control characters");
+        invalidIf(
+                username.startsWith(SsoSessions.NAME_PREFIX),
+                "names that begin with " + SsoSessions.NAME_PREFIX + " are reserved for single sign-on");
         return username;
     }
 

@@ -46,8 +46,19 @@ public record DashboardUserStore(ModuleConfigKeyStore store, Clock clock, Random
         return all().get(username);
     }
 
+    public SsoSettings ssoSettings() {
+        return new SsoSettings(store, random);
+    }
+
+    public SsoSessions ssoSessions() {
+        return new SsoSessions(store, clock, random);
+    }
+
     private JsonNode read(String key) {
-        Bytes stored = store.latest(key);
+        return parse(store.latest(key));
+    }
+
+    static JsonNode parse(@Nullable Bytes stored) {
         try {
             return JSON.readTree(stored == null ? "{}" : stored.utf8());
         } catch (JsonProcessingException e) {
@@ -134,6 +145,9 @@ public record DashboardUserStore(ModuleConfigKeyStore store, Clock clock, Random
 
     /** Returns the user of a token, or null if the token is invalid, expired or revoked. */
     public @Nullable DashboardUser byToken(String token) {
+        if (SsoSessions.isToken(token)) {
+            return ssoSessions().find(token);
+        }
         JwtSigner.Claims claims = tokens().verify(token, clock.now());
         if (claims == null || read(REVOKED).has(claims.id())) {
             return null;
@@ -152,6 +166,10 @@ public record DashboardUserStore(ModuleConfigKeyStore store, Clock clock, Random
      * tokens that were issued to the user no later than this token.
      */
     public void logout(String token) {
+        if (SsoSessions.isToken(token)) {
+            ssoSessions().close(token);
+            return;
+        }
         JwtSigner.Claims claims = tokens().verify(token, clock.now());
         if (claims == null) {
             return;

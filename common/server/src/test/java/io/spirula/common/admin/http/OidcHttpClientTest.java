@@ -1,0 +1,107 @@
+package io.spirula.common.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OidcHttpClientTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+    private final URI uri = URI.create("http://localhost:" + server.getLocalPort() + "/keys");
+    private final OidcHttpClient client = new OidcHttpClient(address -> true, 1, PATIENCE);
+
+    OidcHttpClientTest() throws IOException {
+        server.setSoTimeout((int) PATIENCE.toMillis());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        server.close();
+    }
+
+    private static CompletableFuture<String> get(OidcHttpClient client, URI uri) {
+        return client.send(uri, Map.of(), "")
+                .handle((reply, error) -> error == null ? reply.status() + " " + reply.body() : error.getMessage());
+    }
+
+    private String exchange(String response) throws IOException {
+        CompletableFuture<String> outcome = get(client, uri);
+        try (Socket socket = server.accept()) {
+            socket.getOutputStream().write(response.replace("|", "\r\n").getBytes(StandardCharsets.UTF_8));
+            socket.shutdownOutput();
+            return outcome.join();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HTTP/1.1 200 OK|Content-Length: 2||{}, 200 {}",
+        "HTTP/1.1 200 OK|Transfer-Encoding: chunked||1|{|1|}|0||, 200 {}",
+        "HTTP/1.0 200 OK||{}, 200 {}",
+        "HTTP/1.1 302 Found|Location: /other||moved, 302 moved",
+        "HTTP/1.1 200 OK|Content-Length: 3||{}, incomplete",
+        "HTTP/1.1 200 OK|Content-Length: 300000||, too long",
+        "hello||, not HTTP"
+    })
+    void aResponseIsReadWholeOrRefused(String response, String outcome) throws IOException {
+        assertThat(exchange(response)).contains(outcome);
+    }
+
+    @Test
+    void aResponseWithoutALengthIsLimited() throws IOException {
+        assertThat(exchange("HTTP/1.0 200 OK||" + "x".repeat(256 << 10))).contains("more than 262144 bytes");
+    }
+
+    @Test
+    void theResolvedAddressIsChecked() {
+        assertThat(get(new OidcHttpClient(address -> !address.isLoopbackAddress(), 1, PATIENCE), uri)
+                        .join())
+                .contains("not in the allowed networks");
+    }
+
+    @Test
+    void aSilentServerHoldsFewRequestsForALimitedTime() {
+        CompletableFuture<String> waiting = get(client, uri);
+
+        assertThat(get(client, uri).join()).contains("Too many requests");
+        assertThat(get(new OidcHttpClient(address -> true, 1, Duration.ofMillis(50)), uri)
+                        .join())
+                .contains("does not answer in time");
+        assertThat(waiting).isNotDone();
+    }
+
+    @Test
+    void anUntrustedCertificateIsRefused() throws IOException {
+        SSLContext tls = ServerCertificate.selfSigned("localhost", List.of(), Instant.now(), BigInteger.ONE)
+                .context();
+        try (HttpServer secure = HttpServer.listen(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                tls,
+                request -> HttpServerResponse.of(200, "application/json", "{}"))) {
+            assertThat(get(
+                                    client,
+                                    URI.create("https://localhost:"
+                                            + secure.address().getPort()))
+                            .join())
+                    .contains("SSLHandshakeException");
+        }
+    }
+}
