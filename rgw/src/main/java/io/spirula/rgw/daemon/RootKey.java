@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the key that a gateway's first user gets: on the command line, in the environment, or in files. */
-final class RootKey {
+public final class RootKey {
     /** The variables of the access key and of the secret key: Spirula's, then MinIO's. */
     private static final List<List<String>> VARIABLES =
             List.of(List.of("RGW_ACCESS_KEY", "RGW_SECRET_KEY"), List.of("MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"));
@@ -59,7 +59,12 @@ final class RootKey {
         return new User.AccessKey(accessKey, secretKey, "", true);
     }
 
-    private static @Nullable String value(Map<String, String> environment, String name) {
+    /**
+     * Returns a variable, or the line in the file that the variable with the suffix _FILE names, or else null.
+     *
+     * @throws ConfigException if both are set, or the file cannot be read
+     */
+    public static @Nullable String value(Map<String, String> environment, String name) {
         String file = environment.get(name + "_FILE");
         if (file == null) {
             return environment.get(name);

@@ -141,11 +141,20 @@ record BucketIndex(
     private CompletableFuture<AttemptOutcome<NoncurrentVersionCell>> older(Bytes key, Bytes current, String id) {
         String order =
                 id.equals("null") ? requireNonNull(BucketIndexEntry.of(current)).olderNull() : id;
+        return older(key, current, BucketIndexEntry.orderOf(id), order);
+    }
+
+    private CompletableFuture<AttemptOutcome<NoncurrentVersionCell>> older(
+            Bytes key, Bytes current, CellAddress keptId, String order) {
         CellAddress cell = BucketIndexEntry.older(order);
-        return table.read(key, List.of(BucketIndexEntry.CELL, cell)).thenApply(cells -> {
+        return table.read(key, List.of(BucketIndexEntry.CELL, cell, keptId)).thenCompose(cells -> {
+            Bytes actual = cells.get(keptId);
+            if (actual != null && !actual.utf8().equals(order)) {
+                return older(key, current, keptId, actual.utf8());
+            }
             Bytes now = stored(cells);
-            return AttemptOutcome.doneIf(
-                    now != null && now.equals(current), new NoncurrentVersionCell(cell, cells.get(cell)));
+            return CompletableFuture.completedFuture(AttemptOutcome.doneIf(
+                    now != null && now.equals(current), new NoncurrentVersionCell(cell, cells.get(cell))));
         });
     }
 
@@ -190,6 +199,9 @@ record BucketIndex(
             // Cells of the replaced version come first, because the new one may use them again.
             RowCompareAndSet own = new RowCompareAndSet(key);
             ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, yields), own);
+            if (version.isImported()) {
+                return insertImported(stored, version, change, own);
+            }
             CompletableFuture<Void> replaced = CompletableFuture.completedFuture(null);
             String olderNull = "";
             if (row != null) {
@@ -225,6 +237,62 @@ record BucketIndex(
                 return commit(change, version, observe(kind, key, version, change));
             });
         };
+    }
+
+    /**
+     * Inserts an imported version by its own sort key, so it may be noncurrent at once. It replaces only an older null
+     * version that was imported, too. Fails with PreconditionFailed if any other version has its id or its sort key.
+     *
+     * @param own the further index entries of the version
+     */
+    private CompletableFuture<AttemptOutcome<ObjectVersion>> insertImported(
+            @Nullable Bytes stored, ObjectVersion version, RowCompareAndSet change, RowCompareAndSet own) {
+        Bytes key = change.row();
+        BucketIndexEntry row = BucketIndexEntry.of(stored);
+        CompletableFuture<@Nullable ObjectVersion> namesake =
+                row == null ? CompletableFuture.completedFuture(null) : find(key, version.id(), false);
+        return namesake.thenCompose(old -> {
+            S3Error.PRECONDITION_FAILED.throwIf(
+                    row != null && row.current().order().equals(version.order())
+                            || old != null
+                                    && !(old.isNull()
+                                            && old.isImported()
+                                            && version.order().compareTo(old.order()) < 0),
+                    "Another version has been written in its place.");
+            BucketIndexEntry rest = old == null || row == null ? row : row.withoutNull(old, change);
+            return (old == null ? CompletableFuture.allOf() : replace(key, old, change))
+                    .thenCompose(_ -> overrideTombstone(version, change))
+                    .thenCompose(_ -> {
+                        change.expect(BucketIndexEntry.older(version.order()), null)
+                                .addAll(own);
+                        Bytes entry = BucketIndexEntry.withVersion(rest, version, change)
+                                .toBytes();
+                        // The value must change, so that a concurrent removal of the current version sees this one.
+                        Bytes nonce = row == null
+                                ? Bytes.EMPTY
+                                : Bytes.ofHex(names.unique().substring(16));
+                        change.put(BucketIndexEntry.CELL, Bytes.concat(List.of(entry, nonce)));
+                        ObjectChangeKind kind =
+                                version.deleteMarker() ? ObjectChangeKind.MARKED : ObjectChangeKind.CREATED;
+                        return commit(change, version, observe(kind, key, version, change));
+                    });
+        });
+    }
+
+    /** Fails with PreconditionFailed if other zones would let an earlier deletion win over an imported version. */
+    private CompletableFuture<Void> overrideTombstone(ObjectVersion version, RowCompareAndSet change) {
+        MultisiteCallbacks.SyncLogWriter journal = journals.get();
+        if (journal == null) {
+            return CompletableFuture.allOf();
+        }
+        CellAddress cell = new CellAddress(TableSection.REMOVED, Bytes.of(version.id()));
+        return table.read(change.row(), List.of(cell)).thenAccept(cells -> {
+            Bytes removal = cells.get(cell);
+            S3Error.PRECONDITION_FAILED.throwIf(
+                    removal != null && journal.removedOrder(removal).compareTo(version.order()) <= 0,
+                    "The version has been deleted here.");
+            change.expect(cell, removal);
+        });
     }
 
     /**
@@ -392,7 +460,7 @@ record BucketIndex(
 
     /** Adds the removal of a version's data to a change. */
     private CompletableFuture<Void> discard(Bytes key, ObjectVersion version, RowCompareAndSet change) {
-        BucketIndexEntry.count(change, version, -1);
+        BucketIndexEntry.forget(version, change);
         ObjectVersion.DataLocation content = version.content();
         if (content.place() != DataLayout.PARTS) {
             if (content.place() == DataLayout.INLINE) {

@@ -52,7 +52,7 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
                             "",
                             Bytes.EMPTY,
                             Map.of(),
-                            Map.of(),
+                            version.keptId(),
                             ObjectVersion.DataLocation.NONE));
         }
 
@@ -115,6 +115,19 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
     }
 
     /**
+     * Returns the key's index entry without its null version, which a newer one is about to replace. Returns null if
+     * the null version is the current one.
+     */
+    @Nullable
+    BucketIndexEntry withoutNull(ObjectVersion replaced, RowCompareAndSet change) {
+        if (current.isNull()) {
+            return null;
+        }
+        change.remove(older(replaced.order()), ObjectVersion.CODEC.toBytes(replaced));
+        return new BucketIndexEntry(current, "");
+    }
+
+    /**
      * Inserts a version among a key's versions by its sort key, and returns the key's new index entry. Adds the entry
      * of the version that is then noncurrent, and the counters, to {@code change}.
      *
@@ -123,6 +136,9 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
     public static BucketIndexEntry withVersion(
             @Nullable BucketIndexEntry row, ObjectVersion version, RowCompareAndSet change) {
         count(change, version, 1);
+        if (!version.keptId().isEmpty()) {
+            change.put(orderOf(version.id()), Bytes.of(version.order()));
+        }
         if (row == null) {
             return new BucketIndexEntry(version, "");
         }
@@ -131,6 +147,19 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
         change.put(older(older.order()), ObjectVersion.CODEC.toBytes(older));
         return new BucketIndexEntry(
                 isNewest ? version : row.current(), older.isNull() ? older.order() : row.olderNull());
+    }
+
+    /** Subtracts a removed version from the counters, and removes the entry of an id that it has kept. */
+    public static void forget(ObjectVersion version, RowCompareAndSet change) {
+        count(change, version, -1);
+        if (!version.keptId().isEmpty()) {
+            change.remove(orderOf(version.id()));
+        }
+    }
+
+    /** Returns the bucket index address of the sort key of an imported version that has kept its id. */
+    public static CellAddress orderOf(String versionId) {
+        return new CellAddress(TableSection.VERSION_ID, Bytes.of(versionId));
     }
 
     /** Returns the bucket index address of the noncurrent version with this sort key. */

@@ -12,6 +12,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.FutureFailures;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +34,14 @@ public final class BucketObjects {
     private final QuotaEnforcer quotas;
     private final ActiveDownloads downloads;
     private final @Nullable User sender;
+    private @Nullable Origin origin;
+
+    /**
+     * The place in its key's history that an imported version had at its source.
+     *
+     * @param order the sort key, as {@link ObjectVersion} describes it
+     */
+    public record Origin(String order, boolean isNull, boolean deleteMarker, Instant modified) {}
 
     /**
      * The result of a deletion: the version that is gone and the delete marker that was added, each if there is one.
@@ -66,6 +75,16 @@ public final class BucketObjects {
         this.quotas = quotas;
         this.downloads = downloads;
         this.sender = sender;
+    }
+
+    /**
+     * Returns a view for storing one imported version, by {@link #put} or as a multipart upload. The version must have
+     * the attribute {@link ObjectAttributeNames#IMPORTED}. It never replaces a version that a client has written.
+     */
+    public BucketObjects importing(Origin from) {
+        BucketObjects view = new BucketObjects(store, bucket, index, quotas, downloads, sender);
+        view.origin = from;
+        return view;
     }
 
     /** Returns a version, or the current one if {@code versionId} is null. Returns null if it does not exist. */
@@ -145,11 +164,18 @@ public final class BucketObjects {
             long size,
             String etag,
             DataLocation content) {
+        Origin place = origin != null
+                ? origin
+                : new Origin(
+                        order,
+                        bucket.versioning() != Versioning.ENABLED,
+                        false,
+                        index.names().now());
         return new ObjectVersion(
-                order,
-                bucket.versioning() != Versioning.ENABLED,
-                false,
-                index.names().now(),
+                place.order,
+                place.isNull,
+                place.deleteMarker,
+                place.modified,
                 size,
                 etag,
                 draft.owner(),

@@ -35,5 +35,10 @@ public final class ObjectAttributeNames {
     /** The name of the master key, or the MD5 of the customer's key in base64. */
     public static final String ENCRYPTION_KEY_ID = "encryption-key-id";
 
+    /** The id that an imported version had at its source, and has here instead of its sort key. */
+    public static final String VERSION_ID = "version-id";
+    /** Marks an imported version. The value is a hash of the tags and locks that it last had at its source. */
+    public static final String IMPORTED = "imported";
+
     private ObjectAttributeNames() {}
 }

@@ -198,8 +198,13 @@ public record ObjectListing(
     /** Returns the sort key of the version that the request's version marker names; empty if there is none. */
     private static CompletableFuture<String> orderOfMarker(Table table, Query range) {
         String id = range.afterVersion;
-        if (id == null || !id.equals("null")) {
-            return CompletableFuture.completedFuture(id == null ? "" : id);
+        if (id == null) {
+            return CompletableFuture.completedFuture("");
+        }
+        if (!id.equals("null")) {
+            // The place of a deleted version with a kept id is unknown, so its key is listed from the start.
+            return table.find(range.after, BucketIndexEntry.orderOf(id), Bytes::utf8)
+                    .thenApply(order -> order != null ? order : id.matches("[0-9a-f]{32}") ? id : "");
         }
         return table.read(range.after, List.of(BucketIndexEntry.CELL)).thenApply(cells -> {
             BucketIndexEntry row = BucketIndexEntry.of(cells.get(BucketIndexEntry.CELL));

@@ -80,6 +80,7 @@ public record ObjectVersion(
      *
      * @param checksumAlgorithms the names of the algorithms of the version's checksums
      * @param checksumType the attribute {@link ObjectAttributeNames#CHECKSUM_TYPE}; empty if there is none
+     * @param keptId the attribute {@link ObjectAttributeNames#VERSION_ID}; empty if there is none
      */
     public record ListingSummary(
             Bytes order,
@@ -91,13 +92,15 @@ public record ObjectVersion(
             Bytes owner,
             Bytes storageClass,
             List<Bytes> checksumAlgorithms,
-            Bytes checksumType) {
+            Bytes checksumType,
+            Bytes keptId) {
+        private static final Bytes VERSION_ID = Bytes.of(ObjectAttributeNames.VERSION_ID);
         private static final Bytes CHECKSUM = Bytes.of(ObjectAttributeNames.CHECKSUM);
         private static final Bytes CHECKSUM_TYPE = Bytes.of(ObjectAttributeNames.CHECKSUM_TYPE);
 
         /** Returns the version's id as clients know it. */
         public String id() {
-            return isNull ? "null" : order.utf8();
+            return isNull ? "null" : (keptId.isEmpty() ? order : keptId).utf8();
         }
 
         /** Reads the summary of a stored version. */
@@ -120,23 +123,37 @@ public record ObjectVersion(
             }
             List<Bytes> algorithms = new ArrayList<>(0);
             Bytes type = Bytes.EMPTY;
+            Bytes keptId = Bytes.EMPTY;
             for (int attributes = in.count(1); attributes > 0; attributes--) {
                 Bytes name = in.bytes();
                 Bytes value = in.bytes();
                 if (name.equals(CHECKSUM_TYPE)) {
                     type = value;
+                } else if (name.equals(VERSION_ID)) {
+                    keptId = value;
                 } else if (name.startsWith(CHECKSUM)) {
                     algorithms.add(name.slice(CHECKSUM.size(), name.size() - CHECKSUM.size()));
                 }
             }
             return new ListingSummary(
-                    order, isNull, deleteMarker, modified, size, etag, owner, storageClass, algorithms, type);
+                    order, isNull, deleteMarker, modified, size, etag, owner, storageClass, algorithms, type, keptId);
         }
     }
 
     /** Returns the version's id as clients know it. */
     public String id() {
-        return isNull ? "null" : order;
+        return isNull ? "null" : attributes.getOrDefault(ObjectAttributeNames.VERSION_ID, order);
+    }
+
+    /** Returns whether an import has copied this version from another server. */
+    public boolean isImported() {
+        return attributes.containsKey(ObjectAttributeNames.IMPORTED);
+    }
+
+    /** Returns the attribute with the id that this version has kept from another server, or an empty map. */
+    public Map<String, String> keptId() {
+        String id = attribute(ObjectAttributeNames.VERSION_ID);
+        return id == null ? Map.of() : Map.of(ObjectAttributeNames.VERSION_ID, id);
     }
 
     public @Nullable String attribute(String name) {
@@ -200,7 +217,7 @@ public record ObjectVersion(
         return with(other, storageClass, Bytes.EMPTY, attributes, content);
     }
 
-    /** Returns this version without headers and attributes. */
+    /** Returns this version without headers, and without other attributes than its id. */
     public ObjectVersion withoutMetadata() {
         return new ObjectVersion(
                 order,
@@ -213,7 +230,7 @@ public record ObjectVersion(
                 storageClass,
                 acl,
                 Map.of(),
-                Map.of(),
+                keptId(),
                 content);
     }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param day the length of a day, which tests shorten (rgw_lc_debug_interval)
  */
 public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
+    /** The bucket document that suspends the rules, because an import has copied only a part of the versions. */
+    public static final String SUSPENDED = "lifecycle-suspended";
+
     private static final String KIND = "lifecycle";
     private static final String PROGRESS = "progress";
 
@@ -57,7 +60,7 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
     }
 
     private CompletableFuture<Void> process(Bucket bucket, boolean now) {
-        if (bucket.document(LifecycleConfiguration.DOCUMENT) == null) {
+        if (bucket.document(LifecycleConfiguration.DOCUMENT) == null || bucket.document(SUSPENDED) != null) {
             return CompletableFuture.completedFuture(null);
         }
         NamedDocumentStore settings = gateway.settings(bucket);

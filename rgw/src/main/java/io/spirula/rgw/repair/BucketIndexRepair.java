@@ -218,13 +218,16 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
                 bucket.objectLock() ? restricted.withAttribute(ObjectAttributeNames.LEGAL_HOLD, "ON") : restricted;
         Table index = gateway.index(bucket);
         CellAddress noncurrent = BucketIndexEntry.older(version.order());
-        return index.read(doubt.key(), List.of(BucketIndexEntry.CELL, noncurrent))
+        Bytes order = Bytes.of(version.order()); // A version that was imported again has another one.
+        CellAddress keptId = BucketIndexEntry.orderOf(version.id());
+        return index.read(doubt.key(), List.of(BucketIndexEntry.CELL, noncurrent, keptId))
                 .thenCompose(cells -> {
                     Bytes stored = cells.get(BucketIndexEntry.CELL);
                     BucketIndexEntry row = BucketIndexEntry.of(stored);
                     if (row != null
                             && (row.current().id().equals(version.id())
                                     || cells.containsKey(noncurrent)
+                                    || !cells.getOrDefault(keptId, order).equals(order)
                                     || version.isNull() && !row.olderNull().isEmpty())) {
                         return CompletableFuture.completedFuture(false);
                     }

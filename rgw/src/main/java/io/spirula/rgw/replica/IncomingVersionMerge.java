@@ -207,7 +207,7 @@ final class IncomingVersionMerge {
         if (row == null || old == null) {
             return completedFuture(row);
         }
-        BucketIndexEntry.count(change, old, -1);
+        BucketIndexEntry.forget(old, change);
         change.remove(BucketIndexEntry.body(old.id()));
         discard(VersionTransfer.blobs(old, stored.body()), change);
         if (!row.current().order().equals(old.order())) {

@@ -21,6 +21,7 @@ final class MetadataEditTimestamps {
     private enum Field {
         TAGS("stamp-tags", ObjectAttributeNames.TAGS),
         ACL("stamp-acl"),
+        IMPORT("stamp-import", ObjectAttributeNames.IMPORTED),
         RETENTION("stamp-retention", ObjectAttributeNames.RETENTION_MODE, ObjectAttributeNames.RETAIN_UNTIL),
         EVENT("stamp-event", ObjectAttributeNames.EVENT_HOLD),
         HOLD("stamp-hold", ObjectAttributeNames.LEGAL_HOLD);

@@ -33,15 +33,17 @@ record StoredVersionState(Bytes key, String id, Map<CellAddress, Bytes> cells, C
             Table table, Bytes key, String id, List<CellAddress> more, CellAddress older) {
         List<CellAddress> wanted =
                 new ArrayList<>(List.of(BucketIndexEntry.CELL, ReplicatedVersionState.removalCell(id), older));
+        wanted.add(BucketIndexEntry.orderOf(id));
         wanted.addAll(more);
         return table.read(key, wanted).thenCompose(cells -> {
             BucketIndexEntry row = BucketIndexEntry.of(cells.get(BucketIndexEntry.CELL));
+            Bytes imported = cells.get(BucketIndexEntry.orderOf(id));
             // Only the row knows the cell of an older version "null".
             CellAddress right = row != null
                             && id.equals(ReplicatedVersionState.NULL)
                             && !row.olderNull().isEmpty()
                     ? BucketIndexEntry.older(row.olderNull())
-                    : older;
+                    : imported != null ? BucketIndexEntry.older(imported.utf8()) : older;
             return right.equals(older)
                     ? completedFuture(new StoredVersionState(key, id, cells, older))
                     : read(table, key, id, more, right);

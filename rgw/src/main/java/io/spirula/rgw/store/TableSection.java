@@ -9,6 +9,8 @@ public enum TableSection {
     CURRENT('c'),
     /** The older versions of an object, newest first. */
     VERSION('v'),
+    /** The sort keys of imported versions, by the ids that these have kept. Other versions' ids are their sort keys. */
+    VERSION_ID('i'),
     /**
      * Per-version data that is too large for bucket listings: the inline data of small objects, and the part lists of
      * multipart objects.

@@ -111,6 +111,11 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
         return zones.gateway();
     }
 
+    /** Returns the reactor on which the gateway's store completes its futures. */
+    public Reactor reactor() {
+        return zones.reactor();
+    }
+
     public ZoneConfigStore store() {
         return zones.store();
     }

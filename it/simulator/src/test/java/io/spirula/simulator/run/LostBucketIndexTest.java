@@ -270,6 +270,28 @@ class LostBucketIndexTest {
     }
 
     @Test
+    void importedVersionsReturnWithTheIdsOfTheirSource() {
+        setVersioning("Enabled");
+        Bytes data = data(17 << 10);
+        for (int age = 1; age <= 3; age++) {
+            var origin = new BucketObjects.Origin("7fff%028x".formatted(age), false, false, Instant.EPOCH);
+            var attributes = Map.of(ObjectAttributeNames.IMPORTED, "", ObjectAttributeNames.VERSION_ID, "id-" + age);
+            var draft = new NewObjectMetadata(
+                    s3.bucket().owner(), "STANDARD", data.size(), Bytes.EMPTY, Map.of(), () -> attributes);
+            get(s3.layer
+                    .objects(s3.bucket())
+                    .importing(origin)
+                    .put(Bytes.of("key"), draft, ByteSource.of(data), _ -> {}));
+        }
+        Bytes listing = s3.send("GET", "/bkt?versions").body();
+        loseIndex();
+        new Gateway().check("fix", "yes-i-really-mean-it");
+        Gateway cold = new Gateway();
+        assertThat(cold.send("GET", "/bkt?versions").body()).isEqualTo(listing);
+        assertThat(cold.send("GET", "/bkt/key?versionId=id-2").body()).isEqualTo(data);
+    }
+
+    @Test
     void versionsAndDeleteMarkersReturnWithTheirIds() {
         put("null");
         setVersioning("Enabled");

@@ -13,6 +13,8 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NewObjectMetadata;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
@@ -26,6 +28,7 @@ import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.SyncVerifier;
@@ -38,8 +41,10 @@ import io.spirula.rgw.zone.SyncStatus;
 import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +98,29 @@ class ReplicationTest {
         long start = simulation.nowNanos();
         realm.until("all objects arrive", () -> realm.await(there.usage()).objects() == objects);
         return (simulation.nowNanos() - start) / 1e9;
+    }
+
+    @Test
+    void importedVersionsAreReplicatedAndChangedByTheIdsOfTheirSource() {
+        Bytes data = clients.data(20_000);
+        Bytes key = Bytes.of("key");
+        BucketObjects here = a.objects(MultisiteWorkload.VERSIONED);
+        BucketObjects there = b.objects(MultisiteWorkload.VERSIONED);
+        realm.await(clients.put(there, key, data));
+        for (int age = 1; age <= 3; age++) {
+            var origin = new BucketObjects.Origin("7fff%028x".formatted(age), false, false, Instant.EPOCH);
+            var attributes = Map.of(ObjectAttributeNames.IMPORTED, "", ObjectAttributeNames.VERSION_ID, "id-" + age);
+            var draft = new NewObjectMetadata("anna", "STANDARD", data.size(), Bytes.EMPTY, Map.of(), () -> attributes);
+            realm.await(here.importing(origin).put(key, draft, ByteSource.of(data), _ -> {}));
+        }
+        assertEqualZones();
+        realm.await(there.delete(key, "id-2", "anna", _ -> {}));
+        ObjectVersion edited = realm.await(
+                here.update(key, "id-3", old -> old.withAttribute(ObjectAttributeNames.IMPORTED, "changed")));
+        assertEqualZones();
+        assertThat(realm.await(here.find(key, "id-2"))).isNull();
+        assertThat(requireNonNull(realm.await(there.find(key, "id-3"))).attributes())
+                .isEqualTo(edited.attributes());
     }
 
     @Test

@@ -58,7 +58,7 @@ public final class CreateBucket implements S3Operation {
     }
 
     /** Fails with InvalidBucketName if a new bucket must not have this name. */
-    private static void checkName(String name) {
+    public static void checkName(String name) {
         boolean valid = NAME.matcher(name).matches() && !REFUSED.matcher(name).find();
         if (!valid) {
             throw S3Error.INVALID_BUCKET_NAME

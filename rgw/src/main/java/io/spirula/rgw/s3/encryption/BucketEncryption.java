@@ -21,7 +21,7 @@ public record BucketEncryption(@Nullable String masterKey) {
             BucketEncryption::parse);
 
     /** Returns a bucket's default encryption, or null if it has none. */
-    static @Nullable BucketEncryption of(Bucket bucket) {
+    public static @Nullable BucketEncryption of(Bucket bucket) {
         XmlElement document = DOCUMENT.of(bucket);
         return document == null ? null : parse(document);
     }

@@ -57,7 +57,8 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return of(gateway, BucketEncryption.of(bucket));
     }
 
-    private static CompletableFuture<ServerSideEncryption> of(
+    /** Returns an encryption with a new data key, or none for null. */
+    public static CompletableFuture<ServerSideEncryption> of(
             GatewayStorageLayer gateway, @Nullable BucketEncryption wanted) {
         if (wanted == null) {
             return CompletableFuture.completedFuture(new ServerSideEncryption(null, Map.of()));

@@ -1,6 +1,8 @@
 package io.spirula.rgw.s3.lifecycle;
 
+import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
+import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.lifecycle.TransitionMinimumSize;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -49,20 +51,18 @@ public final class BucketLifecycle {
             LifecycleConfiguration.of(named, TransitionMinimumSize.of(minimum))
                     .storageClasses()
                     .forEach(name -> StorageClasses.check(call, name));
-            return store(call, 200, DOCUMENT.text(named), minimum)
+            String rules = DOCUMENT.text(named);
+            return call.updateBucket(200, bucket -> withRules(bucket, rules, minimum))
                     .thenApply(response -> response.withOptional(TransitionMinimumSize.HEADER, minimum));
         });
     }
 
     public static CompletableFuture<Response> delete(RequestContext call) {
-        return store(call, 204, null, null);
+        return call.updateBucket(
+                204, bucket -> withRules(bucket, null, null).withDocument(LifecycleWorker.SUSPENDED, null));
     }
 
-    private static CompletableFuture<Response> store(
-            RequestContext call, int status, @Nullable String rules, @Nullable String minimum) {
-        return call.updateBucket(
-                status,
-                bucket -> bucket.withDocument(DOCUMENT.name(), rules)
-                        .withDocument(TransitionMinimumSize.HEADER, minimum));
+    private static Bucket withRules(Bucket bucket, @Nullable String rules, @Nullable String minimum) {
+        return bucket.withDocument(DOCUMENT.name(), rules).withDocument(TransitionMinimumSize.HEADER, minimum);
     }
 }

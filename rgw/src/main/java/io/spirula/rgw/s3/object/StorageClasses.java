@@ -2,6 +2,7 @@ package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.store.StorageClassPlacement;
 import java.util.Set;
 
 /** The storage classes that uploads may name: Amazon's, and those that an administrator has defined. */
@@ -28,9 +29,13 @@ public final class StorageClasses {
 
     /** Returns {@code name}. Fails with InvalidStorageClass if there is no class of this name. */
     public static String check(RequestContext call, String name) {
-        if (!KNOWN.contains(name) && !call.gateway().placement().pools().containsKey(name)) {
+        if (!exists(call.gateway().placement(), name)) {
             throw S3Error.INVALID_STORAGE_CLASS.exception();
         }
         return name;
+    }
+
+    public static boolean exists(StorageClassPlacement placement, String name) {
+        return KNOWN.contains(name) || placement.pools().containsKey(name);
     }
 }

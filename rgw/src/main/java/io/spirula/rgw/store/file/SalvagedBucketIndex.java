@@ -68,6 +68,8 @@ final class SalvagedBucketIndex {
                 batch.put(keys.table(), Bytes.EMPTY);
             }
             each(TableSection.VERSION, entry -> keepVersionsReachable(entry, batch));
+            each(TableSection.CURRENT, entry -> restoreKeptId(entry, batch));
+            each(TableSection.VERSION, entry -> restoreKeptId(entry, batch));
             batch.write();
             each(TableSection.BODY, this::reportIfOrphaned);
             each(TableSection.CURRENT, this::checkVersion);
@@ -116,6 +118,14 @@ final class SalvagedBucketIndex {
             batch.put(key, new BucketIndexEntry(entry.current(), olderNull).toBytes());
         }
         batch.writeIfFull();
+    }
+
+    private void restoreKeptId(Table.Entry entry, CommitBatch batch) {
+        ObjectVersion version = ObjectVersion.CODEC.fromBytes(entry.value());
+        if (!version.keptId().isEmpty()) {
+            batch.put(keys.entry(entry.row(), BucketIndexEntry.orderOf(version.id())), Bytes.of(version.order()));
+            batch.writeIfFull();
+        }
     }
 
     private void reportIfOrphaned(Table.Entry body) {
