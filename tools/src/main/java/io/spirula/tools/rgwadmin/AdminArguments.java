@@ -18,9 +18,9 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
     private static final Set<String> VALUED = Set.of("""
             access access-key account-id account-name api-name bucket bucket-new-name caps categories data-pool
             dest-bucket dest-zone dest-zone-id dest-zone-ids dest-zones display-name doubtful email end-date endpoints
-            epoch flow-id flow-type format group-id infile key-type marker master-zone max-buckets max-entries
-            max-objects max-read-bytes max-read-ops max-size max-write-bytes max-write-ops metadata-key num-shards
-            object op-mask period pipe-id placement-id prefix priority quota-scope ratelimit-scope realm-id
+            epoch flow-id flow-type format group-id infile key-type marker master-zone max-buckets max-concurrent-ios
+            max-entries max-objects max-read-bytes max-read-ops max-size max-write-bytes max-write-ops metadata-key
+            num-shards object op-mask period pipe-id placement-id prefix priority quota-scope ratelimit-scope realm-id
             realm-new-name retry-delay-ms rgw-realm rgw-zone rgw-zonegroup secret secret-key source-bucket source-zone
             source-zone-id source-zone-ids source-zones standalone start-date status storage-class subuser sync-from
             sync-from-rm tenant tier-type timeout-sec uid url zone-id zone-ids zone-new-name zonegroup-id
@@ -29,9 +29,9 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
 
     private static final Set<String> SWITCHES = Set.of("""
             account-root admin allow-unordered bypass-gc check-objects commit default fix gen-access-key gen-secret
-            include-all inconsistent-index master prefix-rm pretty-format purge-data purge-keys purge-objects read-only
-            reset-stats show-log-entries show-log-sum skip-data staging sync-from-all sync-stats system warnings-only
-            yes-i-really-mean-it
+            include-all inconsistent-index master only-new prefix-rm pretty-format purge-data purge-keys purge-objects
+            read-only remove-deleted reset-stats show-log-entries show-log-sum skip-data staging sync-from-all
+            sync-stats system warnings-only yes-i-really-mean-it
             """.split("\\s+"));
 
     /** Parses the arguments. Underscores and dashes in options are equivalent. */

@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.config.Config;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.admin.AdminError;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -35,6 +37,8 @@ record AdminInvocation(
         MultisiteAgent site,
         UserAdmin users,
         AdminParameters parameters,
+        Config config,
+        Map<String, String> environment,
         StandardInput in,
         PrintStream out,
         PrintStream err) {
@@ -76,7 +80,7 @@ record AdminInvocation(
 
     /** Returns a copy of this invocation in which the option {@code name} is set to {@code value}. */
     AdminInvocation withParameter(String name, String value) {
-        return new AdminInvocation(site, users, parameters.with(name, value), in, out, err);
+        return new AdminInvocation(site, users, parameters.with(name, value), config, environment, in, out, err);
     }
 
     /**

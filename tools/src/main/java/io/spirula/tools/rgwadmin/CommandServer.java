@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -110,10 +109,10 @@ public final class CommandServer {
     private void serve(SocketChannel caller) {
         try (caller) {
             CommandSocket socket = new CommandSocket(caller);
-            List<String> args = new Decoder(Bytes.wrap(socket.receive().bytes())).list(Decoder::string);
+            Decoder command = new Decoder(Bytes.wrap(socket.receive().bytes()));
             int code = RadosgwAdmin.run(
-                    args,
-                    Map.of(),
+                    command.list(Decoder::string),
+                    command.map(Decoder::string, Decoder::string),
                     socket::input,
                     socket.printer(CommandSocket.Kind.OUTPUT),
                     socket.printer(CommandSocket.Kind.ERROR),

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One connection of {@code radosgw-admin} to the Unix socket in the directory of a standalone gateway that runs. The
@@ -55,7 +56,13 @@ final class CommandSocket {
     }
 
     /** Sends a command to the gateway in a directory, and returns the exit code. */
-    static int run(Path directory, List<String> args, InputStream input, PrintStream output, PrintStream error)
+    static int run(
+            Path directory,
+            List<String> args,
+            Map<String, String> environment,
+            InputStream input,
+            PrintStream output,
+            PrintStream error)
             throws IOException {
         try (SocketChannel channel = SocketChannel.open(addressIn(directory))) {
             CommandSocket socket = new CommandSocket(channel);
@@ -63,6 +70,7 @@ final class CommandSocket {
                     Kind.COMMAND,
                     new Encoder()
                             .list(args, (word, o) -> o.string(word))
+                            .map(environment, (name, o) -> o.string(name), (value, o) -> o.string(value))
                             .toBytes()
                             .toArray());
             for (Frame frame = socket.receive(); ; frame = socket.receive()) {

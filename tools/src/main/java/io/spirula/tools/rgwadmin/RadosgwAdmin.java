@@ -61,6 +61,7 @@ public final class RadosgwAdmin {
     static {
         UserCommands.addTo(COMMANDS);
         BucketCommands.addTo(COMMANDS);
+        COMMANDS.put(ImportCommand.NAME, ImportCommand::run);
         QuotaAndRateLimitCommands.addTo(COMMANDS);
         MaintenanceCommands.addTo(COMMANDS);
         RealmCommands.addTo(COMMANDS);
@@ -146,7 +147,14 @@ public final class RadosgwAdmin {
             UserAdmin.UserDefaults defaults = UserAdmin.UserDefaults.of(common.config());
             stores.open(common.config(), arguments, site -> {
                 AdminInvocation session = new AdminInvocation(
-                        site, new UserAdmin(site.gateway(), defaults), arguments.parameters(), in, out, err);
+                        site,
+                        new UserAdmin(site.gateway(), defaults),
+                        arguments.parameters(),
+                        common.config(),
+                        environment,
+                        in,
+                        out,
+                        err);
                 if (!OF_REALM.matcher(String.join(" ", arguments.words())).matches()) {
                     StagingPeriodLookup.requireOwnZone(session);
                 }
@@ -172,7 +180,8 @@ public final class RadosgwAdmin {
             List<String> args, Map<String, String> environment, PrintStream out, PrintStream err) {
         CommonOptions common = ToolSupport.clientOptions(args, environment);
         List<String> words = withZoneOptions(args, common);
-        AdminParameters given = AdminArguments.parse(words).parameters();
+        AdminArguments arguments = AdminArguments.parse(words);
+        AdminParameters given = arguments.parameters();
         if (given.has("infile")) {
             words.add("--infile=" + Path.of(given.text("infile")).toAbsolutePath());
         }
@@ -181,7 +190,12 @@ public final class RadosgwAdmin {
         }
         words.add("--conf=/dev/null");
         try {
-            return CommandSocket.run(Path.of(given.text("standalone")), words, System.in, out, err);
+            boolean imports = String.join(" ", arguments.words()).equals(ImportCommand.NAME);
+            Map<String, String> variables = imports ? ImportCommand.variables(environment) : Map.of();
+            return CommandSocket.run(Path.of(given.text("standalone")), words, variables, System.in, out, err);
+        } catch (ConfigException e) {
+            err.println("radosgw-admin: " + e.getMessage());
+            return 1;
         } catch (IOException e) {
             err.println("radosgw-admin: another process uses this directory, and does not answer: " + e.getMessage());
             return 1;

@@ -1,0 +1,117 @@
+package io.spirula.tools.rgwadmin;
+
+import io.spirula.common.aws.AwsCredentials;
+import io.spirula.common.aws.AwsRequestSigner;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.RgwConf;
+import io.spirula.rgw.daemon.RootKey;
+import io.spirula.rgw.gateway.User;
+import io.spirula.tools.s3import.S3Import;
+import io.spirula.tools.s3import.SourceServer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The command {@code bucket import}. The source's keys come from the environment, as for AWS's own tools. */
+final class ImportCommand {
+    static final String NAME = "bucket import";
+
+    private static final String ACCESS_KEY = "AWS_ACCESS_KEY_ID";
+    private static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
+    private static final String TOKEN = "AWS_SESSION_TOKEN";
+    private static final String REGION = "AWS_REGION";
+    private static final String DEFAULT_REGION = "AWS_DEFAULT_REGION";
+
+    private ImportCommand() {}
+
+    /** Returns the variables that the command uses, with the contents of the files that they name. */
+    static Map<String, String> variables(Map<String, String> environment) {
+        Map<String, String> used = new TreeMap<>();
+        for (String name : List.of(ACCESS_KEY, SECRET_KEY, TOKEN, REGION, DEFAULT_REGION)) {
+            String value = RootKey.value(environment, name);
+            if (value != null && !value.isEmpty()) {
+                if (value.chars().anyMatch(Character::isISOControl)) {
+                    throw new ConfigException(name + " has a control character");
+                }
+                used.put(name, value);
+            }
+        }
+        return used;
+    }
+
+    static void run(AdminInvocation session) {
+        SourceServer source = new SourceServer(
+                endpoint(session.required("url")),
+                signer(session),
+                Duration.ofSeconds(number(session, "timeout-sec", 60, 86_400)),
+                session.config().get(RgwConf.RGW_VERIFY_SSL));
+        S3Import.Options options = new S3Import.Options(
+                owner(session),
+                session.text("prefix"),
+                number(session, "max-concurrent-ios", 16, 64),
+                session.parameters().isOn("only-new"),
+                session.parameters().isOn("remove-deleted"),
+                session.isForced());
+        try (S3Import run = new S3Import(source, session.site(), options, session.out(), session.err())) {
+            boolean complete = session.has("bucket") || session.has("source-bucket")
+                    ? run.importBucket(
+                            session.required(session.has("source-bucket") ? "source-bucket" : "bucket"),
+                            session.required("bucket"))
+                    : run.importAll();
+            run.printLimits();
+            if (!complete) {
+                throw new AdminCommandFailed(1, "");
+            }
+        }
+    }
+
+    private static URI endpoint(String url) {
+        String problem = "ERROR: --url must have the form http://HOST[:PORT] or https://HOST[:PORT]";
+        try {
+            URI uri = new URI(url.replaceFirst("/$", ""));
+            if (!url.matches("https?://[^/?#@]+/?") || uri.toURL().getPort() > 65_535) {
+                throw AdminCommandFailed.invalid(problem);
+            }
+            return uri;
+        } catch (URISyntaxException | IOException e) {
+            throw AdminCommandFailed.invalid(problem);
+        }
+    }
+
+    private static AwsRequestSigner signer(AdminInvocation session) {
+        Map<String, String> variables = variables(session.environment());
+        String accessKey = variables.get(ACCESS_KEY);
+        String secretKey = variables.get(SECRET_KEY);
+        if (accessKey == null || secretKey == null || session.has("access-key") || session.has("secret-key")) {
+            throw AdminCommandFailed.invalid("ERROR: the source's keys belong in the variables " + ACCESS_KEY + " and "
+                    + SECRET_KEY + "; with the suffix _FILE, these name files");
+        }
+        String region = variables.getOrDefault(REGION, variables.getOrDefault(DEFAULT_REGION, "us-east-1"));
+        return new AwsRequestSigner(new AwsCredentials(accessKey, secretKey, variables.get(TOKEN)), region, "s3");
+    }
+
+    /** Returns the user that {@code --uid} names, or the IAM account that owns the buckets of that user. */
+    private static User owner(AdminInvocation session) {
+        session.required("uid");
+        User user = user(session, session.parameters().user());
+        String account = user.account();
+        return account == null ? user : user(session, account);
+    }
+
+    private static User user(AdminInvocation session, String id) {
+        return AdminCommandFailed.found(
+                AdminInvocation.await(session.gateway().users().find(id)), "ERROR: there is no user " + id);
+    }
+
+    private static int number(AdminInvocation session, String option, int otherwise, int max) {
+        long value = session.number(option, otherwise);
+        if (value < 1 || value > max) {
+            throw AdminCommandFailed.invalid("ERROR: --" + option + " must be between 1 and " + max);
+        }
+        return (int) value;
+    }
+}

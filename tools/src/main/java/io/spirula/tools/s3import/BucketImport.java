@@ -1,0 +1,264 @@
+package io.spirula.tools.s3import;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.lifecycle.LifecycleConfiguration;
+import io.spirula.rgw.lifecycle.LifecycleWorker;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.s3.bucket.CreateBucket;
+import io.spirula.rgw.stream.AsyncLoop;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Imports one bucket. The calling thread lists the source and plans each page, while workers copy the page before. One
+ * worker copies a key's versions from the newest on, so that an old version is not current in between.
+ */
+final class BucketImport {
+    /** The most versions that wait for a worker. */
+    private static final int WAITING_MAX = 2000;
+
+    private static final int LOOKUPS = 32;
+    private static final int UPLOADS_PAGE = 1000;
+    private static final String SOURCE = "source";
+
+    private final ImportContext context;
+    private final ImportReport report;
+    private final String sourceBucket;
+    private final boolean isVersioned;
+    private final SourceListing listing;
+    private final Bucket bucket;
+    private final BucketObjects objects;
+    private final ImportVerification verification;
+    private final Instant start;
+    /** The sort key of the oldest version of each key on the last page. */
+    private Map<String, String> lastOrders = Map.of();
+
+    private boolean areRightsChecked;
+
+    /** Creates and configures the bucket, and suspends its lifecycle rules. */
+    BucketImport(ImportContext context, ImportReport report, String sourceBucket, String name) {
+        this.context = context;
+        this.report = report;
+        this.sourceBucket = sourceBucket;
+        ConfigurationImport configurations = new ConfigurationImport(context, report, sourceBucket);
+        isVersioned = configurations.isSourceVersioned();
+        listing = new SourceListing(
+                context.source(), sourceBucket, context.options().prefix(), isVersioned);
+        listing.requireAvailable();
+        Bucket found = findOrCreate(name);
+        requireSameSource(found);
+        suspendLifecycle(found, true);
+        bucket = configurations.applyTo(found);
+        objects = context.gateway().objects(bucket);
+        verification = new ImportVerification(context, report, objects);
+        start = context.gateway().clock().now();
+    }
+
+    private Bucket findOrCreate(String name) {
+        CreateBucket.checkName(name);
+        S3Error.INVALID_BUCKET_NAME.throwIf(name.equals("admin"), "This path belongs to the Admin Operations API.");
+        GatewayStorageLayer gateway = context.gateway();
+        User owner = context.options().owner();
+        Bucket draft = new Bucket(
+                owner.tenant(), name, "", owner.id(), Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
+        Bucket found = S3Error.NO_SUCH_BUCKET.throwIfNull(context.await(() -> gateway.buckets()
+                .create(gateway.replication().locate(draft, ""))
+                .thenCompose(_ -> gateway.buckets().find(owner.tenant(), name))));
+        S3Error.BUCKET_ALREADY_EXISTS.throwUnless(
+                found.owner().equals(owner.id()), "The bucket belongs to another user here.");
+        S3Error.PERMANENT_REDIRECT.throwIf(
+                gateway.location(found).elsewhere() != null, "The bucket is in another zone group.");
+        return found;
+    }
+
+    /** A mistyped source would replace or remove the objects of an earlier import. */
+    private void requireSameSource(Bucket found) {
+        NamedDocumentStore memory = context.gateway().settings(found);
+        String source = context.source().endpoint() + "/" + sourceBucket;
+        String earlier = context.await(() -> memory.find(ConfigurationImport.KIND, SOURCE));
+        if (earlier != null && !earlier.equals(source) && !context.options().allowOtherSource()) {
+            throw SourceException.permanent(
+                    "it was imported from " + earlier + "; another source needs --yes-i-really-mean-it");
+        }
+        S3Error.OPERATION_ABORTED.throwUnless(
+                context.await(() -> memory.replace(ConfigurationImport.KIND, SOURCE, earlier, source)));
+    }
+
+    private void suspendLifecycle(Bucket known, boolean suspended) {
+        context.await(() -> context.gateway()
+                .buckets()
+                .update(known, now -> now.withDocument(LifecycleWorker.SUSPENDED, suspended ? "true" : null)));
+    }
+
+    /** Copies and verifies the versions. Failures of single versions are reported, and all others are thrown. */
+    void run() {
+        try {
+            abortUploads();
+            copyAll();
+            abortUploads();
+            report.requireRunning();
+            verification.run(sourceBucket, isVersioned);
+        } catch (RuntimeException e) {
+            if (bucket.document(LifecycleConfiguration.DOCUMENT) != null) {
+                report.warning("lifecycle", "the rules stay suspended until a run reaches the end of the bucket");
+            }
+            throw e;
+        }
+        suspendLifecycle(bucket, false);
+    }
+
+    private void copyAll() {
+        Semaphore waiting = new Semaphore(WAITING_MAX);
+        try (ExecutorService workers =
+                Executors.newFixedThreadPool(context.options().parallel(), S3Import.THREADS)) {
+            while (listing.hasNext()) {
+                report.requireRunning();
+                for (List<PlannedVersion> versions : plan(listing.next())) {
+                    int weight = Math.min(versions.size(), WAITING_MAX / 2);
+                    waiting.acquireUninterruptibly(weight);
+                    workers.execute(() -> {
+                        try {
+                            versions.forEach(this::importOrReport);
+                        } catch (RuntimeException e) {
+                            report.stop(e);
+                        } catch (Error e) {
+                            report.stop(new IllegalStateException(e));
+                        } finally {
+                            waiting.release(weight);
+                        }
+                    });
+                }
+            }
+        }
+    }
+
+    private List<List<PlannedVersion>> plan(Collection<List<SourceVersion>> page) {
+        List<SourceVersion> all = page.stream().flatMap(List::stream).toList();
+        if (!areRightsChecked) {
+            all.stream().filter(version -> !version.deleteMarker()).findFirst().ifPresent(this::checkRights);
+        }
+        Map<SourceVersion, ObjectVersion> stored = new HashMap<>();
+        context.await(() -> AsyncLoop.each(
+                all,
+                LOOKUPS,
+                version -> objects.find(Bytes.of(version.key()), version.targetId())
+                        .thenAccept(found -> stored.compute(version, (_, _) -> found))));
+        List<List<PlannedVersion>> planned = new ArrayList<>();
+        Map<String, String> orders = new HashMap<>();
+        for (List<SourceVersion> versions : page) {
+            String key = versions.getFirst().key();
+            planned.add(PlannedVersion.of(versions, stored, lastOrders.get(key), start));
+            for (PlannedVersion version : planned.getLast()) {
+                if (version.order().compareTo(orders.getOrDefault(key, lastOrders.getOrDefault(key, ""))) <= 0) {
+                    report.error(
+                            version.source(), "it has another place among the versions of its key than at the source");
+                }
+                orders.put(key, version.order());
+            }
+        }
+        lastOrders = page.isEmpty() ? lastOrders : orders;
+        return planned;
+    }
+
+    /** S3 leaves tags and locks out of the answer to a GET, without an error, if the sender may not read them. */
+    private void checkRights(SourceVersion version) {
+        for (String subresource :
+                bucket.objectLock() ? List.of("tagging", "retention", "legal-hold") : List.of("tagging")) {
+            try {
+                context.source().retry(() -> {
+                    try (SourceServer.Answer answer =
+                            context.source().get(version.target(sourceBucket, subresource), Map.of())) {
+                        return answer.status();
+                    }
+                });
+            } catch (SourceException e) { // Other errors mean that the version or the server has no such thing.
+                if (e.status() == 403) {
+                    throw SourceException.permanent(
+                            "cannot read the " + subresource + " of objects: " + e.getMessage());
+                }
+            }
+        }
+        areRightsChecked = true;
+    }
+
+    private void importOrReport(PlannedVersion planned) {
+        report.requireRunning();
+        try {
+            importVersion(planned);
+        } catch (SourceException e) {
+            report.requireRunning();
+            report.error(planned.source(), e.getMessage());
+            listing.requireAvailable();
+        } catch (S3Exception e) {
+            if (e.error() == S3Error.QUOTA_EXCEEDED) {
+                throw e;
+            }
+            report.error(planned.source(), e.getMessage());
+        }
+    }
+
+    private void importVersion(PlannedVersion planned) {
+        SourceVersion version = planned.source();
+        ObjectVersion stored = planned.stored();
+        if (stored != null && !stored.isImported()) {
+            report.warning(version, "a client has written it here, and that object is kept");
+        } else if (stored != null && version.isCopiedAs(stored)) {
+            verification.expect(version);
+            boolean changed = !version.deleteMarker() && !context.options().onlyNew() && update(version, stored);
+            report.count(changed ? ImportReport.Outcome.UPDATED : ImportReport.Outcome.UNCHANGED);
+        } else {
+            new VersionCopy(context, report, sourceBucket, bucket, planned).run();
+            verification.expect(version);
+            report.count(ImportReport.Outcome.COPIED);
+        }
+    }
+
+    /** Follows the source's tags and locks. Returns whether they have changed. */
+    private boolean update(SourceVersion version, ObjectVersion stored) {
+        SourceServer source = context.source();
+        TagsAndLocks wanted =
+                TagsAndLocks.read(source, sourceBucket, version, VersionCopy.peek(source, sourceBucket, version));
+        if (wanted.areImportedIn(stored)) {
+            return false;
+        }
+        context.await(() -> objects.update(Bytes.of(version.key()), stored.id(), now -> wanted.applyTo(now, start)));
+        return true;
+    }
+
+    /** Aborts the multipart uploads that failed or killed imports have left. */
+    private void abortUploads() {
+        MultipartUploads uploads = objects.uploads();
+        ObjectListing.Query first =
+                ObjectListing.Query.first(Bytes.of(context.options().prefix()), UPLOADS_PAGE);
+        context.await(() -> AsyncLoop.follow(
+                first,
+                query -> uploads.list(query)
+                        .thenCompose(page -> AsyncLoop.each(
+                                        page.uploads(),
+                                        entry -> entry.upload().attributes().containsKey(ObjectAttributeNames.IMPORTED)
+                                                ? uploads.abort(entry.key(), entry.upload())
+                                                : CompletableFuture.allOf())
+                                .thenApply(_ -> Optional.of(query.nextPage(page.last(), page.lastId()))
+                                        .filter(_ -> page.more())))));
+    }
+}

@@ -1,0 +1,144 @@
+package io.spirula.tools.s3import;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.s3.lock.ObjectLock;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Compares the listing of an imported bucket with that of its source, in constant memory and whatever their orders.
+ * Each key belongs to a slot with a sum of hashes: the source's versions are added, and the imported ones subtracted.
+ * Only for the keys of slots that do not come to zero, the source is asked again.
+ */
+final class ImportVerification {
+    private static final int SLOTS = 1 << 18;
+    private static final int PAGE = 1000;
+
+    private final ImportContext context;
+    private final ImportReport report;
+    private final BucketObjects objects;
+    private final long[] sums = new long[SLOTS];
+    private final int[] counts = new int[SLOTS];
+
+    ImportVerification(ImportContext context, ImportReport report, BucketObjects objects) {
+        this.context = context;
+        this.report = report;
+        this.objects = objects;
+    }
+
+    /** Notes a version of the source that the bucket must have. Any thread may call this. */
+    void expect(SourceVersion version) {
+        add(version, 1);
+    }
+
+    private synchronized void add(SourceVersion version, int sign) {
+        String facts = String.join(
+                "\n",
+                version.key(),
+                version.targetId(),
+                version.etag(),
+                version.deleteMarker() + " " + version.size() + " "
+                        + version.modified().toEpochMilli());
+        sums[slot(version)] += sign
+                * ByteBuffer.wrap(ChecksumAlgorithm.MD5.of(Bytes.of(facts)).toArray())
+                        .getLong();
+        counts[slot(version)] += sign;
+    }
+
+    private static int slot(SourceVersion version) {
+        return Math.floorMod(version.key().hashCode(), SLOTS);
+    }
+
+    /** Reports the versions that are missing here, and reports or removes those that the source no longer has. */
+    void run(String sourceBucket, boolean isVersioned) {
+        eachImported(isVersioned, version -> add(version, -1));
+        if (Arrays.stream(sums).allMatch(sum -> sum == 0)) {
+            return;
+        }
+        eachImported(isVersioned, version -> {
+            if (sums[slot(version)] != 0 && isGone(sourceBucket, version)) {
+                add(version, 1);
+                remove(version);
+            }
+        });
+        // A slot with a surplus has versions that the source returns but does not list.
+        long differing = IntStream.range(0, SLOTS)
+                .filter(slot -> sums[slot] != 0 && counts[slot] >= 0)
+                .count();
+        if (differing > 0) {
+            report.error(
+                    "verification",
+                    "versions of at least " + differing + " keys were deleted or replaced here meanwhile");
+        }
+    }
+
+    private void eachImported(boolean isVersioned, Consumer<SourceVersion> visitor) {
+        ObjectListing.Query next =
+                ObjectListing.Query.first(Bytes.of(context.options().prefix()), PAGE);
+        while (next != null) {
+            ObjectListing.Query query = next;
+            ObjectListing page = context.await(() -> objects.listVersions(query));
+            for (ObjectListing.Entry entry : page.entries()) {
+                report.requireRunning();
+                ObjectVersion stored = entry.version();
+                if (stored.isImported()) {
+                    String id = stored.isNull() && !isVersioned ? "" : stored.id();
+                    visitor.accept(new SourceVersion(
+                            entry.key().utf8(),
+                            id,
+                            stored.deleteMarker(),
+                            entry.latest(),
+                            stored.modified(),
+                            stored.size(),
+                            stored.etag()));
+                }
+            }
+            next = page.truncated() ? query.nextPage(page.last(), page.lastVersion()) : null;
+        }
+    }
+
+    /** Only the source's own word counts: neither a 404 of a proxy, nor the absence from a listing. */
+    private boolean isGone(String sourceBucket, SourceVersion version) {
+        if (version.hasReplacedId()) {
+            return false;
+        }
+        try {
+            VersionCopy.peek(context.source(), sourceBucket, version);
+            return false;
+        } catch (SourceException e) {
+            if (e.isTemporary()) {
+                throw e;
+            }
+            return e.isMissingVersion();
+        }
+    }
+
+    private void remove(SourceVersion version) {
+        if (!context.options().removeDeleted()) {
+            report.warning(version, "the source no longer has it; --remove-deleted deletes it here");
+            return;
+        }
+        try {
+            context.await(() -> objects.deleteVersion(
+                    Bytes.of(version.key()), version.targetId(), BucketObjects.RequiredVersionPosition.ANY, stored -> {
+                        S3Error.PRECONDITION_FAILED.throwIf(
+                                stored != null
+                                        && !(version.isCopiedAs(stored)
+                                                && TagsAndLocks.of(stored).areImportedIn(stored)),
+                                "A client has changed it here.");
+                        ObjectLock.checkDelete(stored, context.gateway().clock().now(), false);
+                    }));
+            report.count(ImportReport.Outcome.REMOVED);
+        } catch (S3Exception e) {
+            report.error(version, "the source no longer has it, but it stays: " + e.getMessage());
+        }
+    }
+}

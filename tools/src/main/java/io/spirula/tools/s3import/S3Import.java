@@ -1,0 +1,126 @@
+package io.spirula.tools.s3import;
+
+import io.spirula.osd.store.StoreException;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.xml.XmlElement;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/** Imports buckets one after the other, and prints the progress and the results. */
+public final class S3Import implements AutoCloseable {
+    static final ThreadFactory THREADS =
+            Thread.ofPlatform().name("import").daemon().factory();
+    private static final int PROGRESS_SECONDS = 5;
+
+    /**
+     * The options of an import.
+     *
+     * @param owner the user or the IAM account that owns the buckets and objects here
+     * @param prefix limits the import to the keys that begin with it
+     * @param parallel the number of versions that are copied at a time
+     * @param onlyNew whether to leave out the request for the tags and locks of each version that is here already
+     * @param removeDeleted whether to delete imported versions that the source no longer has
+     * @param allowOtherSource whether a bucket may have been imported from another address before
+     */
+    public record Options(
+            User owner,
+            String prefix,
+            int parallel,
+            boolean onlyNew,
+            boolean removeDeleted,
+            boolean allowOtherSource) {}
+
+    /** Each copy uses at most two of these threads: one reads, and one computes the MD5. */
+    private final ExecutorService threads = Executors.newCachedThreadPool(THREADS);
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(THREADS);
+    private final ImportContext context;
+    private final PrintStream out;
+    private final PrintStream err;
+    private boolean hasBegun;
+
+    /** Creates an import into a zone. The zone's storage layer must serve nothing else. */
+    public S3Import(SourceServer source, MultisiteAgent zone, Options options, PrintStream out, PrintStream err) {
+        this.out = out;
+        this.err = err;
+        context = new ImportContext(source, zone.gateway(), zone.reactor(), threads, options);
+        zone.gateway()
+                .computeOn(task ->
+                        CompletableFuture.runAsync(task, threads).whenCompleteAsync((_, _) -> {}, zone.reactor()));
+    }
+
+    /** Imports all buckets that the source lists. Returns whether nothing has failed. */
+    public boolean importAll() {
+        boolean complete = true;
+        String token = "";
+        try {
+            do {
+                XmlElement page = context.source()
+                        .xml(
+                                token.isEmpty() ? "/" : "/?continuation-token=" + UriEncoding.encode(token),
+                                "ListAllMyBucketsResult");
+                List<XmlElement> buckets = page.path("Buckets").all("Bucket");
+                if (buckets.isEmpty() && token.isEmpty()) {
+                    throw SourceException.permanent("the source shows none to this key");
+                }
+                for (XmlElement bucket : buckets) {
+                    String name = bucket.path("Name").text();
+                    complete &= !err.checkError() && importBucket(name, name);
+                }
+                String next = page.path("ContinuationToken").text();
+                token = next.equals(token) ? "" : next;
+            } while (!token.isEmpty());
+        } catch (SourceException e) {
+            err.println(ImportReport.printable("ERROR: cannot list the buckets: " + e.getMessage()));
+            return false;
+        }
+        return complete;
+    }
+
+    /** Imports one bucket of the source under a name. Returns whether nothing has failed. */
+    public boolean importBucket(String sourceBucket, String name) {
+        ImportReport report = new ImportReport(name, err);
+        ScheduledFuture<?> progress =
+                timer.scheduleWithFixedDelay(report::progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+        try {
+            BucketImport bucket = new BucketImport(context, report, sourceBucket, name);
+            hasBegun = true;
+            bucket.run();
+        } catch (SourceException | S3Exception | StoreException | CancellationException e) {
+            report.error("the import has stopped", e.getMessage());
+        } finally {
+            progress.cancel(false);
+        }
+        report.summarize(out);
+        return !report.hasErrors();
+    }
+
+    /** Prints what an import can neither copy nor detect. */
+    public void printLimits() {
+        if (!hasBegun) {
+            return;
+        }
+        err.println("NOTE: users, their policies, the ACLs of objects and unfinished uploads are not imported");
+        if (context.source().isMinio()) {
+            err.println(
+                    "NOTE: MinIO does not list a key a/b if an object a exists; docs/operate/from-minio.md#hidden-keys finds such keys");
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+        threads.shutdown();
+    }
+}

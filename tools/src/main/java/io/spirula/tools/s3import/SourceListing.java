@@ -1,0 +1,140 @@
+package io.spirula.tools.s3import;
+
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.xml.XmlElement;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the versions of a bucket at the source, page by page. It does not rely on the order of the keys. */
+final class SourceListing {
+    /** The latest time that a bucket index can hold. */
+    private static final long SECONDS_MAX = 0xffff_ffffL;
+
+    private final SourceServer server;
+    private final String request;
+    private final boolean isVersioned;
+    /** The query parameters that select the next page; null after the last one. */
+    private @Nullable String markers = "";
+    /** The keys and ids on the last page. Some servers repeat the marker's version on the next one. */
+    private Set<List<String>> previous = Set.of();
+
+    /** @param isVersioned false to use ListObjects, which servers without versioning have, too */
+    SourceListing(SourceServer server, String bucket, String prefix, boolean isVersioned) {
+        this.server = server;
+        this.isVersioned = isVersioned;
+        request = "/" + UriEncoding.encode(bucket) + (isVersioned ? "?versions&" : "?") + "encoding-type=url&prefix="
+                + UriEncoding.encode(prefix);
+    }
+
+    boolean hasNext() {
+        return markers != null;
+    }
+
+    /** Throws {@link SourceException} unless the source still lists the bucket. Any thread may call this. */
+    void requireAvailable() {
+        server.document(request + "&max-keys=1");
+    }
+
+    /** Returns the next page: for each of its keys, the versions from the newest on. */
+    Collection<List<SourceVersion>> next() {
+        XmlElement page = server.xml(request + markers, isVersioned ? "ListVersionsResult" : "ListBucketResult");
+        try {
+            List<SourceVersion> listed = page.children().stream()
+                    .filter(entry ->
+                            List.of("Contents", "Version", "DeleteMarker").contains(entry.name()))
+                    .map(entry -> version(page, entry))
+                    .toList();
+            String next = "true".equals(page.value("IsTruncated")) ? markers(page, listed) : null;
+            if (next != null && next.equals(markers)) {
+                throw SourceException.permanent("the source's listing does not advance");
+            }
+            markers = next;
+            return byKey(listed);
+        } catch (S3Exception | DateTimeException | NumberFormatException e) {
+            throw SourceException.permanent("the source's listing is malformed: " + e.getMessage());
+        }
+    }
+
+    private SourceVersion version(XmlElement page, XmlElement entry) {
+        boolean isMarker = entry.name().equals("DeleteMarker");
+        String id = entry.path("VersionId").text();
+        Instant modified = Instant.parse(entry.required("LastModified"));
+        return new SourceVersion(
+                decode(page, entry.exact("Key")),
+                !isVersioned ? "" : id.isEmpty() ? "null" : id,
+                isMarker,
+                "true".equals(entry.value("IsLatest")),
+                Instant.ofEpochSecond(Math.clamp(modified.getEpochSecond(), 0, SECONDS_MAX), modified.getNano()),
+                isMarker ? 0 : Long.parseUnsignedLong(entry.required("Size")),
+                isMarker ? "" : entry.path("ETag").text().strip().replace("\"", ""));
+    }
+
+    private static String decode(XmlElement page, String key) {
+        return "url".equals(page.value("EncodingType")) ? UriEncoding.decode(key, true) : key;
+    }
+
+    private String markers(XmlElement page, List<SourceVersion> listed) {
+        String given = page.path(isVersioned ? "NextKeyMarker" : "NextMarker").text();
+        String last = listed.isEmpty() ? "" : listed.getLast().key();
+        // Some servers encode the keys, but not the marker.
+        String key = UriEncoding.encode(given.isEmpty() || given.equals(last) ? last : decode(page, given));
+        if (key.isEmpty()) {
+            throw XmlElement.malformed("A truncated page has no marker.");
+        }
+        String id = given.isEmpty()
+                ? listed.getLast().id()
+                : page.path("NextVersionIdMarker").text();
+        return (isVersioned ? "&key-marker=" : "&marker=")
+                + key
+                + (id.isEmpty() ? "" : "&version-id-marker=" + UriEncoding.encode(id));
+    }
+
+    private Collection<List<SourceVersion>> byKey(List<SourceVersion> listed) {
+        Map<String, List<SourceVersion>> keys = new LinkedHashMap<>();
+        Set<List<String>> seen = new HashSet<>();
+        for (SourceVersion version : listed) {
+            List<String> name = List.of(version.key(), version.id());
+            if (seen.add(name) && !previous.contains(name)) {
+                keys.computeIfAbsent(version.key(), _ -> new ArrayList<>()).add(version);
+            }
+        }
+        previous = seen;
+        long changesOfKind = IntStream.range(1, listed.size())
+                .filter(i -> listed.get(i).deleteMarker() != listed.get(i - 1).deleteMarker())
+                .count();
+        if (changesOfKind == 1) { // The server may list all delete markers apart from the other versions.
+            keys.replaceAll((_, versions) -> interleave(versions));
+        }
+        return keys.values();
+    }
+
+    /** Merges a key's delete markers and its other versions by their times, and keeps the order within each kind. */
+    private static List<SourceVersion> interleave(List<SourceVersion> versions) {
+        Deque<SourceVersion> first = new ArrayDeque<>();
+        Deque<SourceVersion> second = new ArrayDeque<>();
+        versions.forEach(
+                each -> (each.deleteMarker() == versions.getFirst().deleteMarker() ? first : second).add(each));
+        Comparator<SourceVersion> recency =
+                Comparator.comparing(SourceVersion::isLatest).thenComparing(SourceVersion::modified);
+        List<SourceVersion> merged = new ArrayList<>();
+        while (!first.isEmpty() && !second.isEmpty()) {
+            merged.add((recency.compare(first.getFirst(), second.getFirst()) >= 0 ? first : second).remove());
+        }
+        merged.addAll(first);
+        merged.addAll(second);
+        return merged;
+    }
+}

@@ -1,0 +1,66 @@
+package io.spirula.tools.s3import;
+
+import io.spirula.common.aws.Hmac;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.message.UriEncoding;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A version or a delete marker as the source lists it.
+ *
+ * @param id the version's id at the source; empty in a bucket without versioning
+ * @param etag the entity tag without quotes; empty for a delete marker
+ */
+record SourceVersion(
+        String key, String id, boolean deleteMarker, boolean isLatest, Instant modified, long size, String etag) {
+    private static final String NULL = "null";
+    private static final String REPLACED = "sha256-";
+    /** The ids that headers and the entries of the sync log can hold. */
+    private static final Pattern KEPT_ID = Pattern.compile("[\\w.+=~-]{1,256}");
+
+    boolean isNull() {
+        return id.isEmpty() || id.equals(NULL);
+    }
+
+    /** Returns the id that the version has after its import. */
+    String targetId() {
+        return isNull()
+                ? NULL
+                : KEPT_ID.matcher(id).matches() ? id : REPLACED + Hmac.hash(id.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns whether the id is one that {@link #targetId} has made up, which the source does not know. */
+    boolean hasReplacedId() {
+        return id.startsWith(REPLACED);
+    }
+
+    /** Returns whether a stored version is the import of this one, and not of an earlier one with the same id. */
+    boolean isCopiedAs(@Nullable ObjectVersion stored) {
+        return stored != null
+                && stored.isImported()
+                && stored.deleteMarker() == deleteMarker
+                && stored.modified().equals(modified)
+                && stored.size() == size
+                && stored.etag().equals(etag);
+    }
+
+    /** Returns the path and the query of a request for this version. */
+    String target(String bucket, String... parameters) {
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        List.of(parameters).forEach(query::add);
+        if (!id.isEmpty()) {
+            query.add("versionId=" + UriEncoding.encode(id));
+        }
+        return "/" + UriEncoding.encode(bucket) + "/" + UriEncoding.encodePath(key) + query;
+    }
+
+    @Override
+    public String toString() {
+        return "'" + key + "'" + (id.isEmpty() ? "" : " (version " + id + ")");
+    }
+}
