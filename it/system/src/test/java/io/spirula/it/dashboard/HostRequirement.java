@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 
 /** Programs and files that a test needs on this host. */
-final class HostRequirement {
+public final class HostRequirement {
     private HostRequirement() {}
 
     /** Skips the test if a program is not installed, or fails if CI=true. */
@@ -14,7 +14,7 @@ final class HostRequirement {
     }
 
     /** Skips the test if a condition is false, or fails if CI=true. */
-    static void check(boolean holds, String otherwise) {
+    public static void check(boolean holds, String otherwise) {
         if (holds) {
             return;
         }

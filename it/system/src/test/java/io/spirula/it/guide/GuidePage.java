@@ -10,20 +10,20 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** A page of the documentation whose shell commands a test runs in its own directory. */
-final class GuidePage {
+public final class GuidePage {
     private static final Pattern BLOCK = Pattern.compile("^```sh\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE);
 
     private final String page;
     private final Path directory;
 
     /** @param directory takes the place of {@code /tmp} */
-    GuidePage(String name, Path directory) throws IOException {
+    public GuidePage(String name, Path directory) throws IOException {
         page = Files.readString(Path.of("../../docs", name));
         this.directory = directory;
     }
 
     /** Returns the blocks of commands between a heading and the next one. */
-    List<String> blocks(String heading) {
+    public List<String> blocks(String heading) {
         String section = page.substring(page.indexOf("# " + heading + "\n"));
         int next = section.indexOf("\n## ");
         return BLOCK.matcher(next < 0 ? section : section.substring(0, next))

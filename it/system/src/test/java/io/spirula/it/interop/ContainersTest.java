@@ -5,15 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.it.guide.GuidePage;
 import io.spirula.it.tier.SystemTier;
+import io.spirula.testing.FreePorts;
 import io.spirula.testing.containers.ContainerCluster;
+import io.spirula.tools.s3.S3Client;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @SystemTier
 class ContainersTest {
@@ -27,6 +35,27 @@ class ContainersTest {
 
     /** The time for which the leader's host is disconnected. It is longer than all leases and elections. */
     private static final Duration CUT = Duration.ofSeconds(Integer.getInteger("spirula.it.cutSeconds", 20));
+
+    @Test
+    void theGuideStartsAGatewayWithoutACluster(@TempDir Path temp) throws IOException {
+        int port = FreePorts.one();
+        String name = "s3-" + UUID.randomUUID();
+        String commands = new GuidePage("operate/containers.md", temp)
+                .blocks("An S3 gateway without a cluster")
+                .getFirst()
+                .replaceAll("(?<= )s3(?=[ :])", name)
+                .replace(" spirula ", " " + Docker.IMAGE + " ")
+                .replace("127.0.0.1:9000", "127.0.0.1:" + port)
+                .replace("-p 9000:", "-p 127.0.0.1:" + port + ":");
+        Shell shell = new Shell(Map.of());
+        try {
+            assertThat(shell.run("bash", "-euc", commands).ok().out()).contains("\"display_name\": \"Anna\"");
+            new S3Client(URI.create("http://127.0.0.1:" + port), "root", "choose-another").createBucket("photos");
+        } finally {
+            shell.run("docker", "rm", "-f", name);
+            shell.run("docker", "volume", "rm", name);
+        }
+    }
 
     @Test
     void aLeaderThatIsCutOffAnswersNothingAndTheOthersGoOn() {

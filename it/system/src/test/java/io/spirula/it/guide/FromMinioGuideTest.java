@@ -1,0 +1,146 @@
+package io.spirula.it.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.it.dashboard.HostRequirement;
+import io.spirula.it.interop.Await;
+import io.spirula.it.tier.SystemTier;
+import io.spirula.testing.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Executes docs/operate/from-minio.md with a real MinIO, and then docs/operate/standalone-to-cluster.md. The variable
+ * MINIO_BIN names the directory with minio and mc.
+ */
+@SystemTier
+class FromMinioGuideTest {
+    private static final String BIN = System.getenv().getOrDefault("MINIO_BIN", "");
+    private static final Pattern PORT = Pattern.compile("\\b9([012])00\\b");
+    private static final String ENVIRONMENT = """
+            export PATH=$MINIO_BIN:$PATH MC_CONFIG_DIR=/tmp/mc MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=root-secret
+            export AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=root-secret
+            export MC_HOST_old=http://root:root-secret@127.0.0.1:9000
+            export MC_HOST_cluster=http://root:root-secret@127.0.0.1:9200
+            export SPIRULA_JAVA_OPTS="${SPIRULA_JAVA_OPTS:-} -XX:TieredStopAtLevel=1"
+            set -o pipefail
+            cd /tmp/
+            """;
+    private static final String START_MINIO = """
+            MINIO_UPDATE=off MINIO_BROWSER=off MINIO_KMS_SECRET_KEY=key:$(head -c 32 /dev/urandom | base64) \\
+                minio server /tmp/minio --address 127.0.0.1:9000 --certs-dir /tmp/certs > minio.log 2>&1 &
+            echo $! > minio.pid
+            curl -fs --retry 120 --retry-delay 1 --retry-all-errors http://127.0.0.1:9000/minio/health/cluster
+            echo text > small
+            head -c 6000000 /dev/urandom > large
+            mc mb --with-lock old/photos
+            mc mb old/plain
+            mc cp --tags colour=red --attr author=Anna --checksum crc32c small 'old/photos/a b+ä'
+            mc rm 'old/photos/a b+ä'
+            mc cp --enc-s3 old/photos small old/photos/secret
+            mc put --part-size 5MiB large old/photos/large
+            mc cp small old/photos/large/hidden
+            mc retention set compliance 1d old/photos/large
+            mc cp small old/plain/gone
+            mc anonymous set download old/plain
+            mc ilm rule add --noncurrent-expire-days 30 old/photos
+            """;
+
+    private final int ports = FreePorts.row(3);
+    private final GuidePage moving;
+    private final GuidePage growing;
+
+    FromMinioGuideTest(@TempDir Path temp) throws IOException {
+        moving = new GuidePage("operate/from-minio.md", temp);
+        growing = new GuidePage("operate/standalone-to-cluster.md", temp);
+    }
+
+    @BeforeAll
+    static void requireMinio() {
+        HostRequirement.check(Files.isExecutable(Path.of(BIN, "minio")), "MINIO_BIN names no directory with minio");
+    }
+
+    @AfterEach
+    void stop() {
+        run("kill -9 $(cat *.pid) || true; [ ! -d cluster ] || vstart destroy --dir /tmp/cluster");
+    }
+
+    private String run(String commands) {
+        return moving.run(PORT.matcher(ENVIRONMENT + commands)
+                        .replaceAll(port -> Integer.toString(ports + Integer.parseInt(port.group(1)))))
+                .ok()
+                .out();
+    }
+
+    private String follow(GuidePage page, String heading) {
+        return run(String.join("", page.blocks(heading)));
+    }
+
+    private String versions(String bucket) {
+        return run("mc ls --json --recursive --versions " + bucket
+                + " | jq -c '[.key, .versionId, .lastModified, .etag, .size, .isDeleteMarker]' | grep -v hidden");
+    }
+
+    @Test
+    void bucketsMoveFromMinioToAGatewayAndOnToACluster() {
+        run(START_MINIO);
+        assertThat(follow(moving, "Start the gateway")).contains("is ready");
+        assertThat(follow(moving, "Import the buckets"))
+                .contains("photos: 4 copied", "plain: 1 copied")
+                .doesNotContain("warnings");
+        follow(moving, "Hidden keys");
+        follow(moving, "Users and policies");
+        run("mc rm old/plain/gone; mc cp small old/plain/late; mc legalhold set old/photos/secret");
+        assertThat(follow(moving, "Switch the clients"))
+                .contains(
+                        "photos: 0 copied, 1 updated, 3 unchanged, 0 removed",
+                        "plain: 1 copied, 0 updated, 0 unchanged, 1 removed");
+
+        follow(growing, "Make the gateway a zone");
+        follow(growing, "Add the cluster");
+        Await.that(
+                "replicated",
+                Duration.ofMinutes(3),
+                () -> run("curl -s http://127.0.0.1:9200/plain/late"),
+                "text\n"::equals);
+        Await.that(
+                "caught up",
+                Duration.ofMinutes(3),
+                () -> follow(growing, "Switch the clients"),
+                status -> status.contains("metadata is caught up with master")
+                        && status.contains("data is caught up with source"));
+        assertThat(follow(growing, "Remove the old zone")).contains("zone old: equal, 5 versions");
+
+        String versions = versions("old/photos");
+        assertThat(versions("cluster/photos"))
+                .isEqualTo(versions)
+                .hasLineCount(4)
+                .contains("-2\"");
+        assertThat(run("""
+                export MC_HOST_anna=http://anna:annas-secret@127.0.0.1:9200
+                mc cat anna/photos/large anna/photos/large/hidden anna/photos/secret | cmp - <(cat large small small)
+                mc stat --json --recursive --versions cluster/photos/
+                mc ilm rule export cluster/photos
+                """))
+                .contains(
+                        "Anna",
+                        "CRC32C",
+                        "Tagging-Count",
+                        "AES256",
+                        "COMPLIANCE",
+                        "Legal-Hold\":\"ON",
+                        "NoncurrentDays");
+        Await.that("deleted", () -> run("mc rb --force cluster/plain 2>&1 || true"), said -> said.contains("Removed"));
+
+        run(
+                "radosgw-admin -c cluster/ceph.conf bucket import --url http://127.0.0.1:9000 --uid anna --source-bucket photos --bucket direct");
+        assertThat(versions("cluster/direct")).isEqualTo(versions);
+    }
+}
