@@ -113,8 +113,8 @@ public final class S3Import implements AutoCloseable {
         }
         err.println("NOTE: users, their policies, the ACLs of objects and unfinished uploads are not imported");
         if (context.source().isMinio()) {
-            err.println(
-                    "NOTE: MinIO does not list a key a/b if an object a exists; docs/operate/from-minio.md#hidden-keys finds such keys");
+            err.println("NOTE: MinIO does not list a key a/b if an object a exists;"
+                    + " docs/operate/from-minio.md#hidden-keys finds such keys");
         }
     }
 

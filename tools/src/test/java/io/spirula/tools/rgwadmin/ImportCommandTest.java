@@ -295,7 +295,8 @@ class ImportCommandTest {
         Stream.of("a", "b").forEach(key -> source.put("/bkt/" + key, key));
         source.put(
                 "/bkt?lifecycle",
-                "<LifecycleConfiguration><Rule><Filter/><Status>Enabled</Status><Expiration><Days>1</Days></Expiration></Rule></LifecycleConfiguration>");
+                "<LifecycleConfiguration><Rule><Filter/><Status>Enabled</Status>"
+                        + "<Expiration><Days>1</Days></Expiration></Rule></LifecycleConfiguration>");
         alter("/bkt/b", reply -> {
             target.admin("lc process");
             return reply;

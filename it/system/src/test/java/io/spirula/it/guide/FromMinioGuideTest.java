@@ -139,8 +139,8 @@ class FromMinioGuideTest {
                         "NoncurrentDays");
         Await.that("deleted", () -> run("mc rb --force cluster/plain 2>&1 || true"), said -> said.contains("Removed"));
 
-        run(
-                "radosgw-admin -c cluster/ceph.conf bucket import --url http://127.0.0.1:9000 --uid anna --source-bucket photos --bucket direct");
+        run("radosgw-admin -c cluster/ceph.conf bucket import --url http://127.0.0.1:9000 --uid anna"
+                + " --source-bucket photos --bucket direct");
         assertThat(versions("cluster/direct")).isEqualTo(versions);
     }
 }
