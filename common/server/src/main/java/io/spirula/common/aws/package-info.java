@@ -1,3 +1,3 @@
-/** AWS Signature Version 4 for clients, and the hash functions that the gateway's check of signatures shares with it. */
+/** AWS Signature Version 4 for clients, and the hash functions that it shares with the gateway. */
 @org.jspecify.annotations.NullMarked
 package io.spirula.common.aws;
