@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
+import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
@@ -121,7 +122,8 @@ record HttpToManagerBridge(Reactor reactor, ClusterView cluster, LocalMonitorCli
         for (int i = 0; i < arguments.length; i += 2) {
             Object value = arguments[i + 1];
             if (value != null) {
-                named.put(String.valueOf(arguments[i]), value);
+                // Json prints 1.0 as 1, which a command refuses in place of a float.
+                named.put(String.valueOf(arguments[i]), value instanceof Double ? Json.raw(value.toString()) : value);
             }
         }
         return LocalMonitorClient.call(prefix, named, input, caller);

@@ -62,6 +62,8 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
                 .optional("deep", BOOLEAN, "whether to read the data, too");
         osd.post(one + "/reweight", "Changes an OSD's share of the data for a time", this::reweight, ID)
                 .required("weight", NUMBER, "from 0 to 1");
+        osd.put(one + "/crush_weight", "Changes an OSD's weight in the CRUSH map", this::setCrushWeight, ID)
+                .required("weight", NUMBER, "usually the size of the disk in TiB");
         osd.get(one + "/devices", "Lists the devices of an OSD", c -> List.of(), ID);
         osd.get(one + "/smart", "Returns an OSD's SMART data, which Spirula does not read", c -> Json.object(), ID);
         osd.get("/api/pg", "Lists placement groups", this::listPgs)
@@ -219,6 +221,11 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
     private @Nullable Object reweight(ApiCall call) {
         double weight = call.get("weight").asDouble();
         return manager.change(call, "osd reweight", "id", call.integer("svc_id", -1), "weight", weight);
+    }
+
+    private @Nullable Object setCrushWeight(ApiCall call) {
+        double weight = call.get("weight").asDouble();
+        return manager.change(call, "osd crush reweight", "name", "osd." + call.text("svc_id"), "weight", weight);
     }
 
     private Object listPgs(ApiCall call) {

@@ -24,7 +24,7 @@ record RouteParameter(String name, Type type, boolean required, String descripti
             return switch (this) {
                 case STRING -> value.isTextual();
                 case INTEGER -> value.isIntegralNumber() && value.canConvertToLong();
-                case NUMBER -> value.isNumber();
+                case NUMBER -> value.isNumber() && Double.isFinite(value.asDouble());
                 case BOOLEAN -> value.isBoolean();
                 case ARRAY -> value.isArray();
                 case OBJECT -> value.isObject();

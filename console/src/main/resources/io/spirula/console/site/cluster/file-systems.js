@@ -50,7 +50,7 @@ export const fileSystems = {
         { title: 'Name', value: fs => fs.name, cell: fs => link(url`#/file-systems/${fs.name}`, fs.name) },
         { title: 'Ranks', cell: fs => (fs.ranks.length > 0 ? fs.ranks.map(rankState) : badge('danger', 'none')) },
         { title: 'Clients', value: fs => fs.clients, numeric: true },
-        { title: 'Used', value: fs => fs.pools.reduce((sum, pool) => sum + pool.used, 0), format: bytes, numeric: true },
+        { title: 'Used', value: fs => fs.pools.reduce((sum, one) => sum + one.used, 0), format: bytes, numeric: true },
       ],
     }),
   ],

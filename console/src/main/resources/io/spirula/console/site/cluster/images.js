@@ -37,7 +37,7 @@ const createImage = ({ pool, namespace, dataPools }) => formDialog({
   title: `Create image in ${specOf({ pool_name: pool, namespace })}`,
   fields: [
     { name: 'name', label: 'Name', required: true },
-    { name: 'size', label: 'Size', type: 'size', value: '10 GiB', required: true, help: 'Only written data takes space.' },
+    { name: 'size', label: 'Size', type: 'size', value: '10 GiB', required: true },
     dataPools.length > 0 && { name: 'data_pool', label: 'Data pool', options: [['', 'Default'], ...dataPools] },
   ],
   submit: 'Create',
@@ -64,7 +64,8 @@ const imageTable = ({ pools, pool, namespace, namespaces, page }, query) => tabl
   columns: [
     {
       title: 'Name', value: one => one.name, wrap: true,
-      cell: one => (one.error ? [one.name, ' ', badge('danger', one.error)] : link(url`#/images/${specOf(one)}`, one.name)),
+      cell: one =>
+        (one.error ? [one.name, ' ', badge('danger', one.error)] : link(url`#/images/${specOf(one)}`, one.name)),
     },
     { title: 'Size', value: one => one.size, format: bytes, numeric: true },
     { title: 'Snapshots', value: one => one.snapshot_count, format: count, numeric: true },

@@ -1,10 +1,16 @@
 import { get } from '../api.js';
 import { dateTime } from '../ui/format.js';
 import { table } from '../ui/table.js';
+import { h } from '../ui/view.js';
 import { badge, heading, tabs } from '../ui/widgets.js';
 
 const LEVELS = { '[ERR]': ['danger', 'error'], '[WRN]': ['warning', 'warning'], '[SEC]': ['warning', 'security'] };
 const level = entry => LEVELS[entry.priority] ?? ['secondary', 'info'];
+
+/** On a phone, the message's cell also has the time and the level. */
+const message = entry => [
+  h('div.d-sm-none.text-body-secondary', {}, dateTime(entry.stamp), ' ', badge(...level(entry))), entry.message,
+];
 
 export const log = {
   path: '/log', title: 'Log', group: 'Administration', icon: 'journal-text', scope: 'log',
@@ -20,10 +26,10 @@ export const log = {
         pageSize: 20,
         name: entry => `${entry.name} ${entry.stamp} ${entry.seq}`,
         columns: [
-          { title: 'Time', value: entry => entry.stamp, format: dateTime },
-          { title: 'Level', value: entry => level(entry)[1], cell: entry => badge(...level(entry)), minor: true },
+          { title: 'Time', value: entry => entry.stamp, format: dateTime, minor: true },
+          !isAudit && { title: 'Level', value: one => level(one)[1], cell: one => badge(...level(one)), minor: true },
           { title: 'Daemon', value: entry => entry.name, minor: true },
-          { title: 'Message', value: entry => entry.message, wrap: true },
+          { title: 'Message', value: entry => entry.message, cell: message, wrap: true },
         ],
       }),
     ];

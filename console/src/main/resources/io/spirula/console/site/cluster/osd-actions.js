@@ -16,24 +16,23 @@ const FLAGS = {
 /** Returns the actions that take the OSDs of a node of the CRUSH tree out or in. */
 export function markActions(node) {
   const ids = node.osds.map(osd => `${osd.id}`);
-  const action = (label, icon, mark) => ({
+  const action = (label, mark) => ({
     label,
-    icon,
     run: () => preview(
       { title: `${label} ${node.name}`, words: ['osd', mark, ...ids], run: () => command(`osd ${mark}`, { ids }) }),
   });
   return [
-    node.osds.some(osd => osd.reweight > 0) && action('Take out', 'box-arrow-up', 'out'),
-    node.osds.some(osd => osd.reweight === 0) && action('Take in', 'box-arrow-in-down', 'in'),
+    node.osds.some(osd => osd.reweight > 0) && action('Take out', 'out'),
+    node.osds.some(osd => osd.reweight === 0) && action('Take in', 'in'),
   ].filter(Boolean);
 }
 
 const weightField = value => ({ type: 'number', min: 0, step: 'any', value: Number(value.toFixed(5)) });
 
-export const changeWeight = ({ name, crush_weight: now }) => askAndPreview(`Change the CRUSH weight of ${name}`,
+export const changeWeight = ({ id, name, crush_weight: now }) => askAndPreview(`Change the CRUSH weight of ${name}`,
   { label: 'CRUSH weight', ...weightField(now), help: 'Usually the size of the disk in TiB.' },
   weight => ({
-    words: ['osd', 'crush', 'reweight', name, weight], run: () => command('osd crush reweight', { name, weight }),
+    words: ['osd', 'crush', 'reweight', name, weight], run: () => put(`api/osd/${id}/crush_weight`, { weight }),
   }));
 
 export const reweight = ({ id, name, reweight: now }) => askAndPreview(`Reweight ${name}`,

@@ -53,7 +53,7 @@ function states(node) {
 const stateBadges = node => states(node).map(state => badge(...state));
 const used = node => fill(node.utilization / 100, `Use of ${node.name}`);
 const latency = node => (node.status === 'up' ? node.commit_latency_ms : null);
-const markButtons = node => markActions(node).map(({ label, run, icon }) => button(label, run, { icon }));
+const markButtons = node => markActions(node).map(({ label, run }) => button(label, run));
 
 function Tree({ nodes }) {
   const [chosen, setChosen] = useState({});

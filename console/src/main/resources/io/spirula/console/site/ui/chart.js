@@ -30,6 +30,7 @@ function Chart({ title, times, series, format, binary }) {
     const size = () => ({ width: box.current.clientWidth, height: HEIGHT });
     plot.current = new uPlot({
       ...size(),
+      padding: [8, 30, 0, 0],
       legend: { show: false },
       cursor: { y: false, drag: { x: false } },
       scales: {
@@ -37,11 +38,12 @@ function Chart({ title, times, series, format, binary }) {
         y: { range: (_, min, max) => [0, Math.max(2, 1.1 * max)] },
       },
       axes: [
-        { ...axis, grid: { show: false }, size: 24, space: 90, values: clock },
+        { ...axis, grid: { show: false }, size: 26, gap: 10, space: 90, values: clock },
         { ...axis, size: 76, incrs: binary ? BINARY_STEPS : DECIMAL_STEPS, values: (_, ticks) => ticks.map(format) },
       ],
       series: [{}, ...series.map((_, i) => ({
-        stroke: () => color(`--series-${i}`), fill: () => `${color(`--series-${i}`)}18`, width: 2, points: { show: false },
+        stroke: () => color(`--series-${i}`), fill: () => `${color(`--series-${i}`)}18`,
+        width: 2, points: { show: false },
       }))],
       hooks: { setCursor: [self => setPointed(self.cursor.idx)] },
     }, data, box.current);
@@ -55,5 +57,6 @@ function Chart({ title, times, series, format, binary }) {
   useLayoutEffect(() => plot.current.setData(data), [times]);
   useWindowEvent('themechange', () => plot.current.redraw());
   return card(title, h('div.chart', { ref: box, role: 'img', 'aria-label': `${title} over time` }),
-    series.map(([name, values], i) => h(`span.series.series-${i}`, {}, `${name} ${format(values.at(pointed ?? -1) ?? 0)}`)));
+    series.map(([name, values], i) =>
+      h(`span.series.series-${i}`, {}, `${name} ${format(values.at(pointed ?? -1) ?? 0)}`)));
 }

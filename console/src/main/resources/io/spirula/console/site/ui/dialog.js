@@ -86,7 +86,8 @@ function Form({ text, fields = [], submit = 'Save', danger, run, done, next, clo
     error && notice('danger', error),
     h('div.actions', {},
       button(busy ? 'Close' : 'Cancel', () => close()),
-      h(`button.btn.btn-${danger ? 'danger' : 'primary'}`, { 'aria-disabled': busy, class: busy && 'disabled' }, submit)));
+      h(`button.btn.btn-${danger ? 'danger' : 'primary'}`,
+        { 'aria-disabled': busy, class: busy && 'disabled' }, submit)));
 }
 
 /** Deletes something of a kind, such as 'pool', after the user has typed its name. Takes formDialog's options, too. */

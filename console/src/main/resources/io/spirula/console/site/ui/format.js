@@ -26,7 +26,7 @@ export function parseBytes(text) {
 
 export const rate = perSecond => `${bytes(perSecond)}/s`;
 export const count = value => INTEGER.format(value);
-export const percent = fraction => `${(100 * fraction).toFixed(1)} %`;
+export const percent = fraction => `${(100 * fraction).toFixed(1)}\u00a0%`;
 export const operations = value => `${count(value)} op/s`;
 export const milliseconds = value => `${Number(value.toFixed(value < 10 ? 1 : 0))} ms`;
 export const plural = (value, noun, nouns = `${noun}s`) => `${count(value)} ${value === 1 ? noun : nouns}`;

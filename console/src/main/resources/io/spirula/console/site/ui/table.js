@@ -40,15 +40,17 @@ function Table({ title, rows, name, actions, empty, tools, footer, collapsed, ..
     };
     return h('th', { scope: 'col', class: classes(column), 'aria-sort': ['descending', null, 'ascending'][sign + 1] },
       sort && column.value
-        ? h('button', { type: 'button', onClick }, column.title, sign !== 0 && icon(sign > 0 ? 'arrow-up' : 'arrow-down'))
+        ? h('button', { type: 'button', onClick }, column.title,
+          sign !== 0 && icon(sign > 0 ? 'arrow-up' : 'arrow-down'))
         : column.title);
   }
 
   const line = row => h('tr', { key: nameOf(row) },
     columns.map(column => h('td', { class: classes(column) },
       column.cell ? column.cell(row, Boolean(text || order)) : formatted(column, row))),
-    actions && h('td.row-actions', {}, (actions(row) || []).filter(Boolean).map(action => button(action.label, action.run,
-      { icon: action.icon, kind: action.icon ? 'icon' : 'plain', name: `${action.label} ${nameOf(row)}` }))));
+    actions && h('td.row-actions', {}, (actions(row) || []).filter(Boolean).map(action =>
+      button(action.label, action.run,
+        { icon: action.icon, kind: action.icon ? 'icon' : 'plain', name: `${action.label} ${nameOf(row)}` }))));
   const onInput = event => {
     setText(event.target.value);
     setOffset(0);

@@ -23,10 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Operates the console's cluster pages in Chromium, by keyboard. With the system property {@code screenshots} set to a
- * directory, the test writes the pictures of docs/operate/console.md there.
- */
+/** Operates the console's cluster pages in Chromium, by keyboard. */
 @SystemTier
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterConsoleTest {
@@ -41,11 +38,7 @@ class ClusterConsoleTest {
         browser = Browser.start(profile, ConsoleUser.WIDTH, ConsoleUser.HEIGHT);
         user = new ConsoleUser(browser);
         cluster = ManagedCluster.start(InProcessCluster.builder().osds(4).mds(1).poolPlacementGroups(4));
-        for (int osd = 0; osd < 4; osd++) {
-            run("{'prefix':'osd crush move','name':'osd.%d','args':['root=default','host=node%d']}"
-                    .formatted(osd, 1 + osd / 2));
-        }
-        run("{'prefix':'osd crush rm','name':'localhost'}");
+        cluster.spreadOverHosts();
         cluster.rados().createPool("photos");
         run("{'prefix':'osd pool application enable','pool':'photos','app':'rgw'}");
         for (int i = 0; i < 20; i++) {
@@ -173,7 +166,8 @@ class ClusterConsoleTest {
         user.inspect("create-pool");
         user.submit("Create");
         user.press("Name");
-        inspect("pools", "disks");
+        awaitFirstRow("disks");
+        user.inspect("pools");
         user.press("Name");
         awaitFirstRow("photos");
 

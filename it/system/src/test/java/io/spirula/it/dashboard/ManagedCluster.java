@@ -57,6 +57,15 @@ final class ManagedCluster implements AutoCloseable {
                 PASSWORD);
     }
 
+    /** Moves the OSDs in pairs to the CRUSH hosts node1, node2 and so on. */
+    void spreadOverHosts() {
+        for (int osd = 0; osd < cluster.osds(); osd++) {
+            run("""
+{"prefix": "osd crush move", "name": "osd.%d", "args": ["root=default", "host=node%d"]}""".formatted(osd, 1 + osd / 2), "");
+        }
+        run("{\"prefix\":\"osd crush rm\",\"name\":\"localhost\"}", "");
+    }
+
     InProcessCluster cluster() {
         return cluster;
     }
