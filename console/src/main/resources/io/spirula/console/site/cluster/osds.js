@@ -75,7 +75,7 @@ function Tree({ nodes }) {
     name: node => node.name,
     columns: [
       { title: 'Name', value: node => `${node.name} ${place(node)}`, cell: name },
-      { title: 'State', value: node => states(node).map(([, text]) => text).join(' '), cell: stateBadges },
+      { title: 'State', value: node => states(node).map(([, text]) => text).join(' '), cell: stateBadges, wrap: true },
       { title: 'Class', value: node => node.device_class, minor: true },
       { title: 'Used', value: node => node.utilization / 100, format: percent, cell: used },
       { title: 'Free', value: node => 1024 * node.kb_avail, format: bytes, numeric: true, minor: true },
