@@ -3,12 +3,14 @@ package io.spirula.mon.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.oidc.OidcClaims;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.dashboard.account.DashboardUser;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -50,5 +52,27 @@ class EndedTokensTest {
         DashboardUser compared = Objects.requireNonNull(accounts.find("anna"));
         mon.command(mon.admin, command.formatted("set-password"), Bytes.of("another one"));
         assertThat(accounts.byToken(accounts.login(compared, 3600))).isNull();
+    }
+
+    @Test
+    void aSessionFromSingleSignOnExpiresAndLeavesTheStore() {
+        TestMonitor mon = new TestMonitor();
+        mon.output("{\"prefix\":\"dashboard sso setup oidc\",\"issuer\":\"https://id.example\",\"client_id\":\"c\"}");
+        ModuleConfigKeyStore store = mon.mgr().store();
+        DashboardUserStore accounts = new DashboardUserStore(store, mon.reactor.clock(), new Random(1));
+
+        for (String subject : List.of("anna", "ben")) {
+            OidcClaims claims =
+                    new OidcClaims(Map.of("iss", "https://id.example", "sub", subject, "roles", "read-only"));
+            String token = accounts.ssoSessions().open(claims, "roles", 5);
+            store.monitor().commit(outcome -> {});
+            mon.pass(Duration.ofSeconds(2));
+            assertThat(accounts.byToken(token)).isNotNull();
+            assertThat(mon.output("{\"prefix\":\"config-key dump\"}"))
+                    .containsOnlyOnce("sso_sessions")
+                    .doesNotContain(token);
+            mon.pass(Duration.ofSeconds(3));
+            assertThat(accounts.byToken(token)).isNull();
+        }
     }
 }

@@ -11,6 +11,8 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.CustomerPolicy;
+import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.zone.Period;
@@ -211,5 +213,17 @@ class SyncProgressTest {
                 .containsEntry(ObjectAttributeNames.RETENTION_MODE, "COMPLIANCE");
         assertThat(ZoneContents.read(realm, a, clients).difference(ZoneContents.read(realm, b, clients)))
                 .isEmpty();
+    }
+
+    @Test
+    void aManagedPolicyFromASecondaryZoneFollowsTheChangesAtTheMaster() {
+        IamEntityRegistry<CustomerPolicy> secondary = IamEntityRegistry.policies(b.gateway());
+        CustomerPolicy empty = new CustomerPolicy("id", "", "/", "p", "", 0, "", 0, List.of());
+        realm.await(secondary.create(empty.withVersion("first", 0, true)));
+        realm.await(
+                IamEntityRegistry.policies(a.gateway()).update("id", policy -> policy.withVersion("second", 0, true)));
+        pass(30);
+
+        assertThat(realm.await(secondary.list("", CustomerPolicy::document))).containsExactly("second");
     }
 }

@@ -45,8 +45,6 @@ final class Glewlwyd implements AutoCloseable {
         String schema = Files.readString(USR.resolve("share/dbconfig-common/data/glewlwyd/install/sqlite3")) + """
                 UPDATE g_user_module_instance SET gumi_parameters = json_set(gumi_parameters, '$.pbkdf2-iterations', 1,
                   '$.data-format.roles', json('{"multiple": true, "read": true, "write": true}'));
-                UPDATE g_client_module_instance
-                  SET gcmi_parameters = json_set(gcmi_parameters, '$.pbkdf2-iterations', 1);
                 PRAGMA journal_mode = WAL;
                 """;
         Path script = Files.writeString(directory.resolve("schema.sql"), "PRAGMA synchronous = OFF;\n" + schema);
@@ -99,7 +97,7 @@ final class Glewlwyd implements AutoCloseable {
                         pem("PRIVATE", keys.getPrivate().getEncoded()),
                         pem("PUBLIC", keys.getPublic().getEncoded())));
         call(admin, "POST", "client/", """
-                {'client_id': 'spirula', 'name': 'Spirula', 'confidential': true, 'password': '%s', 'enabled': true,
+                {'client_id': 'spirula', 'confidential': true, 'client_secret': '%s', 'enabled': true,
                  'scope': [], 'redirect_uri': ['%s'], 'authorization_type': ['code', 'id_token'],
                  'token_endpoint_auth_method': ['client_secret_basic']}
                 """.formatted(CLIENT_SECRET, String.join("', '", redirectUris)));

@@ -66,7 +66,8 @@ class SingleSignOnTest {
                 "exec radosgw --standalone data -n client.rgw -c rgw.conf --access-key root --secret-key root-secret"
                         + " --rgw_enable_ops_log=true --admin-socket rgw.asok --port " + s3Port + " --rgw_console_port "
                         + (s3Port + 1));
-        assertThat(run("ceph", "export CEPH_CONF=" + cluster.cluster().writeConf(directory) + "\n" + guide("sh")))
+        run("ceph", "export CEPH_CONF=" + cluster.cluster().writeConf(directory) + "\n" + guide("sh"));
+        assertThat(cluster.run("{\"prefix\":\"dashboard sso status\"}", ""))
                 .contains("\"enabled\":true")
                 .doesNotContain(Glewlwyd.CLIENT_SECRET);
         Await.that("the gateway's start", () -> output("rgw"), text -> text.contains("console      http"));
