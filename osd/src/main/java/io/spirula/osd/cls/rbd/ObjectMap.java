@@ -64,7 +64,7 @@ final class ObjectMap {
     }
 
     private static int shift(long object) {
-        return 2 * (STATES_PER_BYTE - 1 - (int) (object % STATES_PER_BYTE));
+        return 2 * (STATES_PER_BYTE - 1 - (int) (object & (STATES_PER_BYTE - 1)));
     }
 
     /** Resizes the object map. Added objects get the given state. */
@@ -101,10 +101,8 @@ final class ObjectMap {
         while (at < to) {
             int index = (int) byteOf(at);
             long end = Math.min(to, (index + 1L) * STATES_PER_BYTE);
-            int mask = 0;
-            for (; at < end; at++) {
-                mask |= 3 << shift(at);
-            }
+            int mask = (4 << shift(at)) - (1 << shift(end - 1));
+            at = end;
             byte old = packed[index];
             packed[index] = (byte) (old & ~mask | changed[old & 0xff] & mask);
             any |= old != packed[index];
