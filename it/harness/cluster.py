@@ -99,3 +99,4 @@ def require_aot_caches():
     """Refuses to measure a distribution that starts and warms up more slowly than the packaged one."""
     advice = "build it with mvn -Paot -DskipTests package"
     expect(os.path.isdir(f"{HOME}/lib/aot"), f"the distribution has no AOT caches: {advice}")
+    expect(not os.path.exists(f"{HOME}/lib/aot/brief"), f"the AOT caches were trained only for tests: {advice}")

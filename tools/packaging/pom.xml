@@ -16,6 +16,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Training the AOT caches starts a cluster and takes minutes, so only the profiles below ask for it. -->
     <spirula.aot>false</spirula.aot>
+    <spirula.aot.brief>false</spirula.aot.brief>
     <!-- -Dspirula.packages=true also makes the tarball and the Debian package, with a Java runtime inside. -->
     <spirula.packages>false</spirula.packages>
   </properties>
@@ -44,7 +45,9 @@
                   <executable>java</executable>
                   <classpathScope>runtime</classpathScope>
                   <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-Dspirula.aot=${spirula.aot}</argument>
+                    <argument>-Dspirula.aot.brief=${spirula.aot.brief}</argument>
                     <argument>-Dspirula.packages=${spirula.packages}</argument>
                     <argument>-Dspirula.version=${project.version}</argument>
                     <argument>-cp</argument>
@@ -76,6 +79,7 @@
       <id>system</id>
       <properties>
         <spirula.aot>true</spirula.aot>
+        <spirula.aot.brief>true</spirula.aot.brief>
         <spirula.packages>true</spirula.packages>
       </properties>
     </profile>

@@ -24,9 +24,9 @@ final class AotCacheTrainer {
     private static final String ENDPOINT = "S3 endpoint";
 
     /** The number of objects that train a gateway on a cluster: enough to make its common code paths hot. */
-    private static final int CLUSTER_OBJECTS = 3000;
+    private static final int CLUSTER_OBJECTS = TrainingLength.of(3000);
     /** The number of objects that train a standalone gateway, for which a fast start matters most. */
-    private static final int STANDALONE_OBJECTS = 400;
+    private static final int STANDALONE_OBJECTS = TrainingLength.of(400);
 
     private final Path home;
     private final Path caches;
@@ -38,6 +38,9 @@ final class AotCacheTrainer {
 
     void make() throws IOException, InterruptedException {
         Files.createDirectories(caches);
+        if (TrainingLength.IS_BRIEF) {
+            Files.createFile(caches.resolve("brief")); // The benchmarks refuse such caches.
+        }
         Path work = Files.createTempDirectory("spirula-training");
         String cluster = work.resolve("cluster").toString();
         List<String> failed = new ArrayList<>();
@@ -108,7 +111,8 @@ final class AotCacheTrainer {
 
     /** Returns the arguments with which {@code rados} writes a number of small objects. */
     private static String writes(int objects) {
-        return "-p training bench " + STEP_SECONDS + " write -b 4096 --no-cleanup --max-objects " + objects;
+        return "-p training bench " + STEP_SECONDS + " write -b 4096 --no-cleanup --max-objects "
+                + TrainingLength.of(objects);
     }
 
     private static List<String> client(String program, String conf, String words) {
@@ -123,7 +127,9 @@ final class AotCacheTrainer {
      */
     private static List<String> workload(Class<?> main, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(java, "-cp", CLASS_PATH, main.getName()));
+        String length = "-D" + TrainingLength.PROPERTY + "=" + TrainingLength.IS_BRIEF;
+        List<String> command =
+                new ArrayList<>(List.of(java, length, "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, main.getName()));
         command.addAll(List.of(arguments));
         return command;
     }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /** The workload that trains the MDS's AOT cache: creates, looks up, lists and removes small files. */
 final class CephFsTrainingLoad {
     private static final int FIRST_FILE_SYSTEM = 1;
-    private static final int DIRECTORIES = 100;
+    private static final int DIRECTORIES = TrainingLength.of(100);
     private static final int FILES = 64;
     private static final int MODE = 0x1ed;
     private static final RequestArgs CREATE =

@@ -55,6 +55,22 @@ final class JavaRuntime {
                 "--no-header-files",
                 "--output",
                 lib.resolve("runtime").toString());
+        archiveClasses(lib.resolve("runtime"));
+    }
+
+    /**
+     * Creates the JDK's default CDS archive, which speeds up the start of the programs that have no AOT cache. jlink's
+     * own option would also create archives for heaps that no program has.
+     */
+    private static void archiveClasses(Path runtime) throws IOException {
+        Process java = new ProcessBuilder(
+                        runtime.resolve("bin/java").toString(), "-Xshare:dump", "-XX:+UseG1GC", "-Xmx128m")
+                .inheritIO()
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        if (java.onExit().join().exitValue() != 0) {
+            throw new IOException("java -Xshare:dump ended with code " + java.exitValue());
+        }
     }
 
     private static String run(String tool, String... arguments) throws IOException {

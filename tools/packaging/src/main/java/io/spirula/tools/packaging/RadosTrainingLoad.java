@@ -21,10 +21,10 @@ import java.util.function.IntFunction;
  * optimizes a method after 5,000 to 15,000 calls, and the OSD that records is the primary for a third of the requests.
  */
 final class RadosTrainingLoad {
-    private static final int REPLICATED_OPERATIONS = 24_000;
-    private static final int CODED_OPERATIONS = 2000;
+    private static final int REPLICATED_OPERATIONS = TrainingLength.of(24_000);
+    private static final int CODED_OPERATIONS = TrainingLength.of(2000);
     private static final int DEPTH = 16;
-    private static final int OBJECTS = 32;
+    private static final int OBJECTS = TrainingLength.of(32);
     private static final int BLOCK = 4096;
     private static final int OBJECT_BYTES = 4 << 20;
     private static final Bytes WHOLE = Bytes.zeros(OBJECT_BYTES);
@@ -87,10 +87,10 @@ final class RadosTrainingLoad {
             rados.monCommand("{\"prefix\": \"osd primary-affinity\", \"id\": " + osd + ", \"weight\": 0.0}")
                     .orThrow();
         }
-        for (int round = 0; round < 3; round++) {
+        for (int round = 0; round < TrainingLength.of(3); round++) {
             fill(); // Large writes bypass the page cache, and go to new blocks.
-            run(DEPTH, 2000, this::overwrite);
-            for (int part = 0; part < 10; part++) {
+            run(DEPTH, TrainingLength.of(2000), this::overwrite);
+            for (int part = 0; part < TrainingLength.of(10); part++) {
                 rados.osdCommand(0, "{\"prefix\": \"cache drop\"}", Bytes.EMPTY).orThrow();
                 run(DEPTH / 2, 1000, _ -> read());
             }

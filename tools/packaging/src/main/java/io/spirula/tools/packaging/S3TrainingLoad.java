@@ -32,7 +32,7 @@ record S3TrainingLoad(S3Client client) {
     /**
      * Runs the S3 workload that trains the gateway's AOT caches.
      *
-     * @param args the gateway's address, and the number of objects, at least 400
+     * @param args the gateway's address, and the number of objects
      */
     public static void main(String[] args) {
         new S3TrainingLoad(new S3Client(URI.create(args[0]), ACCESS_KEY, SECRET_KEY)).run(Integer.parseInt(args[1]));
@@ -45,9 +45,11 @@ record S3TrainingLoad(S3Client client) {
         send("PUT", BUCKET, Map.of(), Map.of(PAYLOAD, UNSIGNED), Bytes.EMPTY);
         repeat(objects * 3 / 2, i -> put(i, key(i % objects), small));
         repeat(objects * 3, i -> sendWithoutBody(i, i % 7 == 0 ? "HEAD" : "GET", key(i % objects), Map.of()));
-        repeat(objects / 100, i -> put(i, BUCKET + "/large-" + i % CLIENTS, large));
-        repeat(objects / 25, i -> sendWithoutBody(i, "GET", BUCKET + "/large-" + i % CLIENTS, Map.of()));
-        for (int i = 0; i < objects / 30; i++) {
+        repeat(Math.max(CLIENTS, objects / 100), i -> put(i, BUCKET + "/large-" + i % CLIENTS, large));
+        repeat(
+                Math.max(CLIENTS, objects / 25),
+                i -> sendWithoutBody(i, "GET", BUCKET + "/large-" + i % CLIENTS, Map.of()));
+        for (int i = 0; i < Math.max(CLIENTS, objects / 30); i++) {
             put(i, key(i), small);
             list(i);
             if (i % 3 == 0) {

@@ -1,0 +1,19 @@
+package io.spirula.tools.packaging;
+
+/**
+ * The length of the workloads that train the AOT caches. A brief training loads the same classes, so the programs start
+ * as fast. But it makes few methods hot, so the daemons take longer to reach their full speed.
+ */
+final class TrainingLength {
+    static final String PROPERTY = "spirula.aot.brief";
+    static final boolean IS_BRIEF = Boolean.getBoolean(PROPERTY);
+
+    private static final int BRIEF_DIVISOR = 25;
+
+    private TrainingLength() {}
+
+    /** Returns the number of repetitions of a step that a full training repeats {@code full} times. */
+    static int of(int full) {
+        return IS_BRIEF ? Math.ceilDiv(full, BRIEF_DIVISOR) : full;
+    }
+}
