@@ -52,7 +52,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Libraries that applications embed (crush, common, librados) override this with 21. -->
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.fork>true</maven.compiler.fork>
+    <!-- With ./mvnw, all modules share one warm compiler. A toolchain's compiler is forked nevertheless. -->
+    <maven.compiler.fork>false</maven.compiler.fork>
     <!-- Selects a toolchain even if Maven itself runs on JDK 25, because the java on the PATH may be older. -->
     <toolchain.jdk.mode>Never</toolchain.jdk.mode>
     <netty.version>4.2.18.Final</netty.version>
@@ -88,7 +89,7 @@
     <palantir-format.version>2.103.0</palantir-format.version>
     <awssdk.version>2.55.16</awssdk.version>
     <!-- Tests that measure the heap need a full collection to leave no garbage. -->
-    <test.jvm>-Xms1g -Xmx2g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <test.jvm>-Xms1g -Xmx2g -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
     <!-- Most modules' tests end before the optimizing compiler pays. Modules whose tests compute much override this. -->
     <test.jvm.extra>-XX:TieredStopAtLevel=1</test.jvm.extra>
     <!-- The profile coverage sets this option. -->
@@ -323,11 +324,10 @@
       </build>
     </profile>
     <profile>
-      <!-- The build of ./quickstart, with -Dfast: only the code that runs, compiled in Maven's own JVM. -->
+      <!-- The build of ./quickstart, with -Dfast: only the code that runs. -->
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <maven.compiler.fork>false</maven.compiler.fork>
       </properties>
       <build>
         <!-- Otherwise the next 'mvn verify' would find the classes up to date, and would not check them. -->

@@ -149,7 +149,8 @@
                   <argLine>@{coverage.agent} ${test.jvm} -XX:TieredStopAtLevel=1</argLine>
                   <environmentVariables>
                     <!-- The daemons end before the optimizing compiler pays. Those in containers and on hosts use it. -->
-                    <SPIRULA_JAVA_OPTS>-XX:TieredStopAtLevel=1</SPIRULA_JAVA_OPTS>
+                    <!-- Even the quick compiler takes a third of their time, unless it waits for hot methods. -->
+                    <SPIRULA_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:Tier3InvocationThreshold=800 -XX:Tier3MinInvocationThreshold=400 -XX:Tier3CompileThreshold=5000 -XX:C1MaxInlineSize=20 -XX:ArchiveRelocationMode=0</SPIRULA_JAVA_OPTS>
                     <!-- These variables keep Testcontainers from pulling helper images. The tests remove their own
                          containers, and the Docker engine is local. -->
                     <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
