@@ -4,6 +4,8 @@ import static io.spirula.rgw.console.ConsoleClient.encode;
 import static io.spirula.rgw.console.ConsoleClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.spirula.common.json.Jackson;
 import io.spirula.rgw.http.TestCertificate;
 import io.spirula.rgw.http.TlsCertificate;
@@ -14,6 +16,7 @@ import io.spirula.rgw.stream.ByteSource;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayConsoleTest {
@@ -67,7 +71,7 @@ class GatewayConsoleTest {
     }
 
     @Test
-    void largeBodiesAndRangesPassAndARefusalOfThemArrives() {
+    void largeBodiesAndRangesPassAndARefusalOfThemArrives() throws IOException {
         byte[] bytes = new byte[5_000_001];
         new Random(1).nextBytes(bytes);
         String data = new String(bytes, StandardCharsets.ISO_8859_1);
@@ -78,9 +82,42 @@ class GatewayConsoleTest {
         HttpResponse<String> range = root.s3("GET", "files", "large", "", "", "Range", "bytes=-3");
         assertThat(range.headers().firstValue("content-range")).contains("bytes 4999998-5000000/5000001");
         assertThat(range.body()).isEqualTo(data.substring(4_999_998));
-        assertThat(newUser("stranger").s3("PUT", "files", "large", "", data).body())
-                .contains("AccessDenied");
-        assertThat(anonymous.s3("PUT", "files", "large", "", data).statusCode()).isEqualTo(401);
+        assertThat(uploadBeforeReading(newUser("stranger"), bytes)).contains("AccessDenied");
+        assertThat(uploadBeforeReading(anonymous, bytes)).startsWith("HTTP/1.1 401");
+    }
+
+    /** Sends a whole body before it reads the response, as browsers do. */
+    private static String uploadBeforeReading(ConsoleClient client, byte[] body) throws IOException {
+        try (Socket socket = new Socket(
+                InetAddress.ofLiteral("127.0.0.1"), URI.create(client.url()).getPort())) {
+            socket.setSoTimeout(60_000);
+            String head = "PUT /api/rgw/s3?bucket=files&key=large HTTP/1.1\r\nCookie: " + client.cookie()
+                    + "\r\nContent-Length: " + body.length + "\r\n\r\n";
+            socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
+            socket.getOutputStream().write(body);
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void changesAreAuditedWithoutSecrets() {
+        var log = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(GatewayConsole.class);
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        log.addAppender(events);
+        log.setLevel(ch.qos.logback.classic.Level.INFO);
+        try {
+            ok(newUser("eve").s3("GET", "", "", "", ""));
+        } finally {
+            log.detachAppender(events);
+            log.setLevel(null);
+        }
+        assertThat(events.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .containsExactly(
+                        "audit from='127.0.0.1' user='admin': console rgw PUT /admin/user"
+                                + "?uid=eve&display-name=eve&access-key=eve&secret-key=*: status 200",
+                        "audit from='127.0.0.1' user='eve': console login");
     }
 
     @ParameterizedTest

@@ -81,7 +81,7 @@ class RgwProxyTest {
         ok(reader.send("GET", "api/rgw/iam?action=ListUserPolicies&query=UserName=anna", ""));
         assertThat(List.of(
                         reader.s3("GET", "files", "a\nb", "", ""),
-                        reader.s3("PUT", "files", "new", "", "x"),
+                        reader.s3("PUT", "files", "new", "", ""),
                         reader.s3("DELETE", "files", "a\nb", "", ""),
                         reader.admin("PUT", "user", "key&uid=anna"),
                         reader.send("POST", "api/rgw/iam?action=GetSessionToken", ""),

@@ -1,0 +1,124 @@
+package io.spirula.common.admin.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class StreamedBodyTest {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    @Test
+    void anUploadIsReadOnlyOnDemandAndFailsIfTheClientLeaves() throws IOException {
+        List<InputStream> bodies = new ArrayList<>();
+        Queue<Runnable> calls = new ArrayDeque<>();
+        EmbeddedChannel channel = new EmbeddedChannel();
+        HttpServer.Handler handler = new HttpServer.Handler() {
+            @Override
+            public boolean streamsBody(String method, String path) {
+                return true;
+            }
+
+            @Override
+            public HttpServerResponse handle(HttpServerRequest request) {
+                bodies.add(Objects.requireNonNull(request.stream()));
+                return HttpServerResponse.of(200, "text/plain", "");
+            }
+        };
+        HttpServerConnection.addTo(channel.pipeline(), LOOPBACK, new PerAddressLimiter(1), handler, calls::add);
+        channel.writeInbound(Unpooled.copiedBuffer("PUT / HTTP/1.1\r\nContent-Length: 9000000000\r\n\r\nabc", UTF_8));
+        assertThat(channel.config().isAutoRead()).isFalse();
+        channel.close().syncUninterruptibly();
+        calls.remove().run();
+        assertThatThrownBy(bodies.getFirst()::readAllBytes).hasMessageContaining("the connection has ended");
+    }
+
+    @Test
+    void aPipeAsksForDataOnlyWhenItIsEmptyAndDoesNotWaitForever() throws IOException {
+        List<String> events = new ArrayList<>();
+        try (BodyPipe pipe =
+                new BodyPipe(Duration.ofMillis(1), () -> events.add("demand"), () -> events.add("cancel"))) {
+            pipe.deliver(List.of(ByteBuffer.wrap(new byte[] {1, 2})));
+            assertThat(pipe.readNBytes(2)).containsExactly(1, 2);
+            assertThat(events).isEmpty();
+            assertThatThrownBy(pipe::read).isInstanceOf(SocketTimeoutException.class);
+        }
+        assertThat(events).containsExactly("demand", "cancel");
+    }
+
+    @Test
+    void anEndlessDownloadFollowsItsClientAndIsClosedWhenTheClientLeaves() throws Exception {
+        CompletableFuture<Long> readUntilClosed = new CompletableFuture<>();
+        InputStream endless = new InputStream() {
+            private long total;
+
+            @Override
+            public int read() {
+                return 0;
+            }
+
+            @Override
+            public int read(byte[] target, int offset, int length) {
+                total += length;
+                return length;
+            }
+
+            @Override
+            public void close() {
+                readUntilClosed.complete(total);
+            }
+        };
+        try (HttpServer server = serving(endless)) {
+            try (Socket socket = get(server)) {
+                socket.getInputStream().skipNBytes(4 << 20);
+            }
+            assertThat(readUntilClosed.get(1, TimeUnit.MINUTES)).isBetween(3L << 20, 64L << 20);
+        }
+    }
+
+    @Test
+    void aDownloadWhoseSourceFailsHasNoLastChunk() throws IOException {
+        InputStream broken = InputStream.nullInputStream();
+        broken.close();
+        try (HttpServer server = serving(new SequenceInputStream(new ByteArrayInputStream(new byte[] {'a'}), broken));
+                Socket socket = get(server)) {
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .endsWith("\r\n\r\n1\r\na\r\n");
+        }
+    }
+
+    private static HttpServer serving(InputStream body) throws IOException {
+        return HttpServer.listen(
+                new InetSocketAddress(LOOPBACK, 0),
+                null,
+                request -> new HttpServerResponse(200, Map.of(), new byte[0], body));
+    }
+
+    private static Socket get(HttpServer server) throws IOException {
+        Socket socket = new Socket(LOOPBACK, server.address().getPort());
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+        return socket;
+    }
+}
