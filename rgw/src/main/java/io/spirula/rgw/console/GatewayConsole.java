@@ -148,8 +148,9 @@ public final class GatewayConsole implements HttpServer.Handler, AutoCloseable {
         Json permissions = Json.object().put("rgw", all);
         if (session.credentials().sessionToken() == null) {
             for (String type : List.of("buckets", "user-policy", "users", "zone")) {
-                if (user.isAdministrator() || UserCaps.allow(user, type, UserCaps.READ)) {
-                    boolean writes = user.isAdministrator() || UserCaps.allow(user, type, UserCaps.WRITE);
+                boolean implied = user.isAdministrator() && !type.equals("user-policy"); // IAM ignores the flag.
+                if (implied || UserCaps.allow(user, type, UserCaps.READ)) {
+                    boolean writes = implied || UserCaps.allow(user, type, UserCaps.WRITE);
                     permissions.put("rgw-" + type, writes ? all : List.of("read"));
                 }
             }

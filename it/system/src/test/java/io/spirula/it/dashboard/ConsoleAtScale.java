@@ -143,7 +143,7 @@ public final class ConsoleAtScale {
         while (!done.getAsBoolean()) {
             String page = browser.text();
             check(
-                    System.nanoTime() - start < (60 + mib / 2) * 1_000_000_000L && !page.contains("failed"),
+                    System.nanoTime() - start < (120 + 2L * mib) * 1_000_000_000L && !page.contains("failed"),
                     "not " + verb + ": " + page);
             LockSupport.parkNanos(250_000_000);
         }

@@ -319,7 +319,7 @@ class ObjectConsoleTest {
         user.open("/s3-policies");
         form("Delete home", "Delete", CONFIRMATION, "home");
         user.awaitNoText("home");
-        user.assertNoProblems(403);
+        user.assertNoProblems(401, 403); // A request may be in flight at the logout.
     }
 
     @Test
