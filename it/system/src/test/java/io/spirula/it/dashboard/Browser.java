@@ -135,7 +135,8 @@ final class Browser implements AutoCloseable {
     }
 
     void press(Key key) {
-        for (String type : List.of("keyDown", "keyUp")) {
+        // Only the space bar acts when it is released.
+        for (String type : key == Key.SPACE ? List.of("keyDown", "keyUp") : List.of("keyDown")) {
             Map<String, Object> event = new HashMap<>(key.event);
             event.put("type", type);
             call("Input.dispatchKeyEvent", event);
@@ -167,12 +168,12 @@ final class Browser implements AutoCloseable {
     /** Waits until an expression is true in the page. */
     void await(String expression) {
         long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!evaluate(expression).asBoolean()) {
+        for (int attempt = 1; !evaluate(expression).asBoolean(); attempt++) {
             if (System.nanoTime() > end) {
                 throw new AssertionError(
                         "not true after " + PATIENCE + ": " + expression + "\nerrors: " + errors + "\npage: " + text());
             }
-            LockSupport.parkNanos(50_000_000);
+            LockSupport.parkNanos(50_000_000L * Math.min(attempt, 10));
         }
     }
 

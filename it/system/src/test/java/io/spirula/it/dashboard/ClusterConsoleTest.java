@@ -236,6 +236,7 @@ class ClusterConsoleTest {
         user.awaitText("/volumes/team/home/");
         inspect("subvolume", "2 GiB");
         delete("Delete monday", "monday");
+        user.awaitText("The subvolume has no snapshots");
         delete("Delete", "home");
         user.awaitText("This group has no subvolumes");
     }

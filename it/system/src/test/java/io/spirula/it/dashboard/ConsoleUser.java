@@ -33,8 +33,14 @@ final class ConsoleUser {
                   && e.checkVisibility() && !e.disabled && e.ariaDisabled !== 'true');
             })""";
 
+    /** Runs axe-core. The navigation is the same on all pages, so it is checked once for each theme. */
     private static final String AXE = """
-            axe.run(document.querySelector('dialog[open]') ?? document, { resultTypes: ['violations'], preload: false })
+            axe.run(document.querySelector('dialog[open]') ?? ((nav, theme) => {
+              const isChecked = nav.checkedTheme === theme;
+              nav.checkedTheme = theme;
+              return isChecked ? { exclude: [nav] } : document;
+            })(document.querySelector('.sidebar') ?? {}, document.documentElement.dataset.bsTheme),
+            { resultTypes: ['violations'], preload: false })
               .then(result => result.violations.filter(v => ['serious', 'critical'].includes(v.impact))
                 .map(v => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`))""";
 
