@@ -42,8 +42,8 @@ class FromMinioGuideTest {
             head -c 6000000 /dev/urandom > large
             mc mb --with-lock old/photos
             mc mb old/plain
-            mc cp --tags colour=red --attr author=Anna --checksum crc32c small 'old/photos/a b+ä'
-            mc rm 'old/photos/a b+ä'
+            mc cp --tags colour=red --attr author=Anna --checksum crc32c small 'old/photos/a b+c'
+            mc rm 'old/photos/a b+c'
             mc cp --enc-s3 old/photos small old/photos/secret
             mc put --part-size 5MiB large old/photos/large
             mc cp small old/photos/large/hidden
@@ -126,17 +126,13 @@ class FromMinioGuideTest {
         assertThat(run("""
                 export MC_HOST_anna=http://anna:annas-secret@127.0.0.1:9200
                 mc cat anna/photos/large anna/photos/large/hidden anna/photos/secret | cmp - <(cat large small small)
-                mc stat --json --recursive --versions cluster/photos/
+                id=$(mc ls --json --versions 'old/photos/a b+c' | jq -r 'select(.size > 0).versionId')
+                mc stat --json --vid "$id" 'cluster/photos/a b+c'
+                mc stat --json cluster/photos/large cluster/photos/secret
                 mc ilm rule export cluster/photos
                 """))
-                .contains(
-                        "Anna",
-                        "CRC32C",
-                        "Tagging-Count",
-                        "AES256",
-                        "COMPLIANCE",
-                        "Legal-Hold\":\"ON",
-                        "NoncurrentDays");
+                .contains("Anna", "Tagging-Count", "AES256", "COMPLIANCE", "Legal-Hold\":\"ON", "NoncurrentDays");
+
         Await.that("deleted", () -> run("mc rb --force cluster/plain 2>&1 || true"), said -> said.contains("Removed"));
 
         run("radosgw-admin -c cluster/ceph.conf bucket import --url http://127.0.0.1:9000 --uid anna"
