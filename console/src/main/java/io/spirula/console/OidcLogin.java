@@ -28,8 +28,11 @@ import org.slf4j.LoggerFactory;
  * Strict: only the request for the static start page lacks it, and that page's own requests have it.
  */
 public final class OidcLogin implements HttpServer.Handler {
+    /** The start of both paths. */
+    public static final String PATH = "/api/auth/oidc/";
+
     private static final Logger LOG = LoggerFactory.getLogger(OidcLogin.class);
-    private static final String PATH = "/api/auth/oidc/";
+
     private static final Pattern TICKET = Pattern.compile("(?:^|;\\s*)oidc_ticket=([^;]*)");
 
     /** The server's side of a login. Its methods may block. */

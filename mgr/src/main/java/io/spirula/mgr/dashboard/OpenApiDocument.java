@@ -3,10 +3,12 @@ package io.spirula.mgr.dashboard;
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandOutputFormats;
+import io.spirula.console.OidcLogin;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Generates the OpenAPI document that describes the dashboard's REST API. */
 final class OpenApiDocument {
@@ -24,6 +26,10 @@ final class OpenApiDocument {
             paths.computeIfAbsent(route.path(), p -> Json.object())
                     .put(route.method().toLowerCase(java.util.Locale.ROOT), operation(route));
         }
+        paths.put(OidcLogin.PATH + "login", redirect("Starts single sign-on in a browser", "the provider"));
+        paths.put(
+                OidcLogin.PATH + "callback",
+                redirect("Completes single sign-on and sets the session's cookie", "/", "state", "code", "error"));
         Json bearer = Json.object().put("type", "http").put("scheme", "bearer");
         return Json.object()
                 .put("openapi", "3.0.3")
@@ -36,6 +42,23 @@ final class OpenApiDocument {
                 .put(
                         "components",
                         Json.object().put("securitySchemes", Json.object().put("token", bearer)));
+    }
+
+    /** Describes a path that {@link OidcLogin} serves in front of the routes. */
+    private static Json redirect(String summary, String target, String... query) {
+        List<Json> parameters = Stream.of(query)
+                .map(name -> Json.object()
+                        .put("name", name)
+                        .put("in", "query")
+                        .put("schema", Json.object().put("type", "string")))
+                .toList();
+        Json response = Json.object().put("description", "to " + target + ", or to the login page after an error");
+        Json operation = Json.object()
+                .put("summary", summary)
+                .put("parameters", parameters)
+                .put("security", List.of())
+                .put("responses", Json.object().put("303", response));
+        return Json.object().put("get", operation);
     }
 
     private static Json operation(ApiRoute route) {

@@ -206,7 +206,7 @@ class ManagementApiTest {
             }
             if (!operation.isMissingNode() && !needsArguments) {
                 HttpResponse<String> answer = cluster.send("GET", path.getKey().substring(1), "", admin);
-                if (answer.statusCode() != 200) {
+                if (answer.statusCode() != (operation.path("responses").has("303") ? 303 : 200)) {
                     failed.add(path.getKey() + " " + answer.body());
                 }
             }
@@ -357,6 +357,8 @@ class ManagementApiTest {
         }
         assertEquals(
                 Set.of(
+                        "GET api/auth/oidc/callback",
+                        "GET api/auth/oidc/login",
                         "GET ui-api/langs",
                         "GET ui-api/login/custom_banner",
                         "GET ui-api/motd",
