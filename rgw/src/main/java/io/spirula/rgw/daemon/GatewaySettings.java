@@ -51,6 +51,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,8 +174,8 @@ public record GatewaySettings(
 
     private static WebIdentitySettings webIdentity(Config config) {
         List<IpNetwork> networks = networks(RGW_OIDC_ALLOWED_NETWORKS, config.get(RGW_OIDC_ALLOWED_NETWORKS));
-        if (config.get(RGW_OIDC_ISSUER).isEmpty()
-                && config.get(RGW_OIDC_CLIENT_ID).isEmpty()) {
+        if (Stream.of(RGW_OIDC_ISSUER, RGW_OIDC_CLIENT_ID, RGW_OIDC_CLIENT_SECRET, RGW_OIDC_CONSOLE_URL)
+                .allMatch(option -> config.get(option).isEmpty())) {
             return WebIdentitySettings.of(null, networks);
         }
         try {

@@ -4,6 +4,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.oidc.OidcIssuer;
 import io.spirula.common.oidc.OidcTransport;
+import io.spirula.common.oidc.Thumbprints;
 import io.spirula.common.store.LruMap;
 import io.spirula.rgw.message.S3Error;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class IssuerCache {
     private final WebIdentitySettings settings;
     private final Clock clock;
     private final Map<String, OidcTransport> transports = new LruMap<>(MAX_ISSUERS);
-    private final Map<List<String>, OidcIssuer> registered = new LruMap<>(MAX_ISSUERS);
+    private final Map<List<Object>, OidcIssuer> registered = new LruMap<>(MAX_ISSUERS);
     private @Nullable OidcIssuer ofOperator;
 
     public IssuerCache(WebIdentitySettings settings, Clock clock) {
@@ -34,17 +35,21 @@ public final class IssuerCache {
                 settings.operator(), "RoleArn must name a role, because the gateway has no rgw_oidc_issuer.");
     }
 
-    /** Returns the provider with an issuer's URL, for an account or a tenant that trusts it. */
-    public synchronized OidcIssuer find(String owner, String url) {
+    /**
+     * Returns the provider with an issuer's URL, for an account or a tenant that trusts it. The operator's provider is
+     * shared, so no thumbprints apply to it.
+     */
+    public synchronized OidcIssuer find(String owner, String url, Thumbprints thumbprints) {
         OidcClientSettings operator = settings.operator();
         if (operator != null && OidcIssuer.normal(operator.issuer()).equals(OidcIssuer.normal(url))) {
             if (ofOperator == null) {
-                ofOperator = new OidcIssuer(url, settings.toOperator(), clock);
+                ofOperator = new OidcIssuer(url, Thumbprints.NONE, settings.toOperator(), clock);
             }
             return ofOperator;
         }
         OidcTransport transport =
                 transports.computeIfAbsent(owner, _ -> settings.toRegistered().get());
-        return registered.computeIfAbsent(List.of(owner, url), _ -> new OidcIssuer(url, transport, clock));
+        return registered.computeIfAbsent(
+                List.of(owner, url, thumbprints), _ -> new OidcIssuer(url, thumbprints, transport, clock));
     }
 }

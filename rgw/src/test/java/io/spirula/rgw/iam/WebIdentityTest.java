@@ -17,6 +17,8 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.JSONObjectUtils;
+import com.nimbusds.jose.util.X509CertUtils;
+import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.oidc.OidcTransport;
 import io.spirula.rgw.admin.UserAdmin;
@@ -26,12 +28,19 @@ import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
 import io.spirula.rgw.xml.XmlElement;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URI;
+import java.security.KeyFactory;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -347,6 +356,56 @@ class WebIdentityTest {
         assertThat(send(session, "GET", "/of-17?acl").body()).contains("<ID>" + owner);
         assertThat(send(session, "GET", "/bkt/o").status()).isEqualTo(403);
         assertThat(exchange(token(), "RoleArn", role + "2").code()).isEqualTo("AccessDenied");
+    }
+
+    @Test
+    void withoutTlsAKeyNeedsItsOwnCertificateWithAThumbprint() throws Exception {
+        String plain = "http://id.example/realm";
+        discovery.put("issuer", plain);
+        claims.put("iss", plain);
+        ServerCertificate pem = ServerCertificate.selfSigned("id", List.of(), iam.s3.now, BigInteger.ONE);
+        X509Certificate certificate = X509CertUtils.parse(pem.chain());
+        Map<String, Object> genuine = ECKey.parse(certificate).toJSONObject();
+        genuine.put("kid", "genuine");
+        Map<String, Object> forged = key.toPublicJWK().toJSONObject();
+        forged.put("x5c", genuine.get("x5c"));
+        published.addAll(List.of(forged, genuine));
+        String hash =
+                HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(certificate.getEncoded()));
+        String arn = iam.run(
+                        "root1",
+                        "CreateOpenIDConnectProvider",
+                        "Url",
+                        plain,
+                        "ClientIDList.member.1",
+                        "s3",
+                        "ThumbprintList.member.1",
+                        hash)
+                .required("OpenIDConnectProviderArn");
+        createRole("root1", "id.example/realm:aud", "s3");
+        assertThat(exchange(token(), "RoleArn", ROLE).code()).isEqualTo(INVALID);
+
+        byte[] secret = Base64.getMimeDecoder().decode(pem.key().replaceAll("-----.*", ""));
+        key = new ECKey.Builder(ECKey.parse(genuine))
+                .privateKey(KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(secret)))
+                .build();
+        login("RoleArn", ROLE);
+
+        iam.run(
+                "root1",
+                "UpdateOpenIDConnectProviderThumbprint",
+                "OpenIDConnectProviderArn",
+                arn,
+                "ThumbprintList.member.1",
+                "0".repeat(40));
+        assertThat(exchange(token(), "RoleArn", ROLE).code()).isEqualTo(INVALID);
+    }
+
+    @Test
+    void aProviderCannotHaveTags() {
+        assertThat(iam.send("root1", "CreateOpenIDConnectProvider", "Url", ISSUER, "Tags.member.1.Key", "k")
+                        .code())
+                .isEqualTo("NotImplemented");
     }
 
     @Test

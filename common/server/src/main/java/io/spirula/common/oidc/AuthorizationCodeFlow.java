@@ -51,7 +51,7 @@ public final class AuthorizationCodeFlow {
         this.transport = transport;
         this.clock = clock;
         this.random = random;
-        issuer = new OidcIssuer(client.issuer(), transport, clock);
+        issuer = new OidcIssuer(client.issuer(), Thumbprints.NONE, transport, clock);
         random.nextBytes(key);
     }
 

@@ -48,15 +48,17 @@ public final class OidcIssuer {
 
     private final String url;
     private final OidcTransport transport;
+    private final Thumbprints ofKeys;
     private final Clock clock;
     private volatile @Nullable Metadata cached;
     private volatile long attemptEndNanos;
     private @Nullable CompletableFuture<Metadata> attempt;
 
     /** Creates the cache for an issuer, whose URL must pass {@link #isUrl}. */
-    public OidcIssuer(String url, OidcTransport transport, Clock clock) {
+    public OidcIssuer(String url, Thumbprints thumbprints, OidcTransport transport, Clock clock) {
         this.url = normal(url);
-        this.transport = transport;
+        this.transport = transport.trusting(thumbprints);
+        this.ofKeys = url.startsWith("http:") ? thumbprints : Thumbprints.NONE;
         this.clock = clock;
     }
 
@@ -155,7 +157,7 @@ public final class OidcIssuer {
                         endpoint(discovery, "authorization_endpoint"),
                         endpoint(discovery, "token_endpoint"),
                         methods.isEmpty() || methods.contains("client_secret_basic"),
-                        SigningKey.in(set),
+                        SigningKey.in(set, ofKeys),
                         clock.nanoTime()));
     }
 

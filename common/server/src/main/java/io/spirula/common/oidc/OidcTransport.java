@@ -37,4 +37,9 @@ public interface OidcTransport {
      * @param form the encoded form of a POST; empty for a GET
      */
     CompletableFuture<Reply> send(URI uri, Map<String, String> headers, String form);
+
+    /** Returns a transport that shares this one's limits, and whose TLS, if any, also trusts some certificates. */
+    default OidcTransport trusting(Thumbprints thumbprints) {
+        return this;
+    }
 }

@@ -11,6 +11,8 @@ import com.nimbusds.jose.jwk.KeyOperation;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.SignedJWT;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.text.ParseException;
 import java.util.HashMap;
 import java.util.List;
@@ -31,26 +33,36 @@ record SigningKey(String id, String algorithm, JWSVerifier verifier) {
     private static final int MAX_RSA_BITS = 8192;
     private static final int MAX_EXPONENT_BITS = 64;
 
-    /** Returns the keys of a JWK Set. Skips keys for encryption, and those of other types or sizes (RFC 7517, 5). */
-    static List<SigningKey> in(Map<String, Object> set) {
+    /**
+     * Returns the keys of a JWK Set. Skips keys for encryption, and those of other types or sizes (RFC 7517, 5).
+     *
+     * @param required the certificates of which a key must have one; empty if it needs none
+     */
+    static List<SigningKey> in(Map<String, Object> set, Thumbprints required) {
         if (!(set.get("keys") instanceof List<?> keys)) {
             throw OidcException.unavailable("The provider's jwks_uri does not lead to a set of keys.");
         }
         return keys.stream()
                 .limit(5 * MAX_KEYS)
-                .flatMap(SigningKey::parse)
+                .flatMap(key -> parse(key, required))
                 .limit(MAX_KEYS)
                 .toList();
     }
 
-    private static Stream<SigningKey> parse(Object json) {
+    private static Stream<SigningKey> parse(Object json, Thumbprints required) {
         Map<String, Object> members = new HashMap<>();
         if (json instanceof Map<?, ?> object) {
             object.forEach((name, value) -> members.put(name.toString(), value));
         }
-        members.remove("x5c"); // The key's numbers suffice.
+        if (required.isEmpty()) {
+            members.remove("x5c"); // The key's numbers suffice.
+        }
         try {
-            JWK key = JWK.parse(members);
+            JWK key = JWK.parse(members); // This fails if the first certificate is that of another key.
+            List<X509Certificate> chain = key.getParsedX509CertChain();
+            if (!required.isEmpty() && (chain == null || !required.contains(chain.getFirst()))) {
+                return Stream.empty();
+            }
             String id = Objects.toString(key.getKeyID(), "");
             String algorithm = Objects.toString(key.getAlgorithm(), "");
             boolean signs = (key.getKeyUse() == null || key.getKeyUse().equals(KeyUse.SIGNATURE))
@@ -58,7 +70,7 @@ record SigningKey(String id, String algorithm, JWSVerifier verifier) {
             JWSVerifier verifier =
                     signs && id.length() + algorithm.length() <= OidcClaims.MAX_NAME ? verifier(key) : null;
             return verifier == null ? Stream.empty() : Stream.of(new SigningKey(id, algorithm, verifier));
-        } catch (ParseException | JOSEException | RuntimeException e) {
+        } catch (ParseException | JOSEException | GeneralSecurityException | RuntimeException e) {
             return Stream.empty(); // The other keys stay usable, and tokens of this one are refused.
         }
     }

@@ -71,6 +71,7 @@ final class OidcProviderActions {
                 request.list("ClientIDList", ""),
                 request.list("ThumbprintList", ""));
         request.authorize(Action.CREATE_OIDC_PROVIDER, provider.arn(), CAPABILITY);
+        S3Error.NOT_IMPLEMENTED.throwUnless(request.list("Tags", ".Key").isEmpty(), "Providers cannot have tags.");
         // A provider's name is the prefix of its condition keys, so it must not be one of the gateway's prefixes.
         if (!OidcIssuer.isUrl(provider.issuer()) || provider.name().matches("(?i)aws|iam|jwt|s3|sts")) {
             throw IamRequest.invalid("Url must be the URL of an issuer, without a user, a query or a fragment");

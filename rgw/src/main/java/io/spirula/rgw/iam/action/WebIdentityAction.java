@@ -5,6 +5,7 @@ import io.spirula.common.oidc.OidcClaims;
 import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.oidc.OidcException;
 import io.spirula.common.oidc.OidcIssuer;
+import io.spirula.common.oidc.Thumbprints;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.CallerResolver;
@@ -77,7 +78,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
 
     private CompletableFuture<Response> assumeClaimedPolicies(IamRequest request, IdentityToken token) {
         OidcClientSettings operator = issuers.operator();
-        return verify(issuers.find("", operator.issuer()), token, List.of(operator.clientId()))
+        return verify(issuers.find("", operator.issuer(), Thumbprints.NONE), token, List.of(operator.clientId()))
                 .thenCompose(claims -> request.managedPolicies()
                         .named(claims.names(operator.claim()))
                         .thenCompose(arns -> {
@@ -120,7 +121,9 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
                 .thenCompose(found -> {
                     OidcProvider provider = S3Error.INVALID_IDENTITY_TOKEN.throwIfNull(
                             found, "The role's account has no OpenID Connect provider %s.", token.issuer());
-                    return verify(issuers.find(provider.owner(), provider.issuer()), token, provider.clientIds())
+                    OidcIssuer issuer =
+                            issuers.find(provider.owner(), provider.issuer(), new Thumbprints(provider.thumbprints()));
+                    return verify(issuer, token, provider.clientIds())
                             .thenCompose(claims -> StsActions.role(request, arn)
                                     .thenCompose(role -> start(request, provider, claims, role)));
                 });

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.spirula.common.oidc.OidcException;
 import io.spirula.common.oidc.OidcTransport;
+import io.spirula.common.oidc.Thumbprints;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -27,7 +29,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
  * The HTTP client for OpenID Connect providers. It follows no redirects, and limits its requests.
@@ -64,16 +65,20 @@ public final class OidcHttpClient implements OidcTransport {
 
     @Override
     public CompletableFuture<Reply> send(URI uri, Map<String, String> headers, String form) {
+        return send(uri, headers, form, Thumbprints.NONE);
+    }
+
+    private CompletableFuture<Reply> send(URI uri, Map<String, String> headers, String form, Thumbprints trusted) {
         if (!slots.tryAcquire()) {
             return CompletableFuture.failedFuture(OidcException.unavailable("Too many requests wait for " + uri + "."));
         }
         Socket socket = new Socket();
         Supplier<Reply> exchange = () -> {
             try {
-                Socket connected = connect(socket, uri);
+                Socket connected = connect(socket, uri, trusted);
                 connected.getOutputStream().write(request(uri, headers, form));
                 return read(connected.getInputStream());
-            } catch (IOException e) {
+            } catch (IOException | GeneralSecurityException e) {
                 throw new CompletionException(e);
             } finally {
                 slots.release();
@@ -92,6 +97,11 @@ public final class OidcHttpClient implements OidcTransport {
                 });
     }
 
+    @Override
+    public OidcTransport trusting(Thumbprints thumbprints) {
+        return (uri, headers, form) -> send(uri, headers, form, thumbprints);
+    }
+
     private static void close(Socket socket) {
         try {
             socket.close();
@@ -100,7 +110,7 @@ public final class OidcHttpClient implements OidcTransport {
         }
     }
 
-    private Socket connect(Socket socket, URI uri) throws IOException {
+    private Socket connect(Socket socket, URI uri, Thumbprints trusted) throws IOException, GeneralSecurityException {
         // The second step turns ::ffff:127.0.0.1 into the IPv4 address to which the socket would connect.
         InetAddress address =
                 InetAddress.getByAddress(InetAddress.getByName(uri.getHost()).getAddress());
@@ -114,7 +124,7 @@ public final class OidcHttpClient implements OidcTransport {
             return socket;
         }
         SSLSocket tls = (SSLSocket)
-                ((SSLSocketFactory) SSLSocketFactory.getDefault()).createSocket(socket, uri.getHost(), port, true);
+                new ThumbprintTrustManager(trusted).sockets().createSocket(socket, uri.getHost(), port, true);
         SSLParameters parameters = tls.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         tls.setSSLParameters(parameters);

@@ -1,7 +1,11 @@
 package io.spirula.common.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.spirula.common.oidc.OidcTransport;
+import io.spirula.common.oidc.Thumbprints;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -10,8 +14,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +47,7 @@ class OidcHttpClientTest {
         server.close();
     }
 
-    private static CompletableFuture<String> get(OidcHttpClient client, URI uri) {
+    private static CompletableFuture<String> get(OidcTransport client, URI uri) {
         return client.send(uri, Map.of(), "")
                 .handle((reply, error) -> error == null ? reply.status() + " " + reply.body() : error.getMessage());
     }
@@ -86,6 +96,51 @@ class OidcHttpClientTest {
                         .join())
                 .contains("does not answer in time");
         assertThat(waiting).isNotDone();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "localhost, true, 200 {}",
+        "localhost, false, SSLHandshakeException",
+        "other, true, SSLHandshakeException"
+    })
+    void aThumbprintVouchesForACertificateWithTheRightName(String name, boolean matches, String outcome)
+            throws Exception {
+        ServerCertificate own = certificate(name);
+        try (HttpServer secure = HttpServer.listen(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                own.context(),
+                request -> HttpServerResponse.of(200, "application/json", "{}"))) {
+            OidcTransport trusting = client.trusting(thumbprint(matches ? own : certificate(name)));
+            URI https = URI.create("https://localhost:" + secure.address().getPort());
+
+            assertThat(get(trusting, https).join()).contains(outcome);
+        }
+    }
+
+    @Test
+    void aCertificateWithAThumbprintMustHaveSignedTheChain() throws Exception {
+        ServerCertificate real = certificate("localhost");
+        X509Certificate[] chain = {parsed(certificate("localhost")), parsed(real)};
+        ThumbprintTrustManager trust = new ThumbprintTrustManager(thumbprint(real));
+
+        assertThrows(CertificateException.class, () -> trust.checkServerTrusted(chain, "UNKNOWN"));
+    }
+
+    private static ServerCertificate certificate(String name) {
+        return ServerCertificate.selfSigned(name, List.of(name), Instant.now(), BigInteger.ONE);
+    }
+
+    private static X509Certificate parsed(ServerCertificate certificate) throws CertificateException {
+        return (X509Certificate) CertificateFactory.getInstance("X.509")
+                .generateCertificate(
+                        new ByteArrayInputStream(certificate.chain().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static Thumbprints thumbprint(ServerCertificate certificate) throws GeneralSecurityException {
+        byte[] hash =
+                MessageDigest.getInstance("SHA-1").digest(parsed(certificate).getEncoded());
+        return new Thumbprints(List.of(HexFormat.of().withUpperCase().formatHex(hash)));
     }
 
     @Test

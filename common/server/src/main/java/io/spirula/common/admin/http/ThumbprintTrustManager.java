@@ -1,0 +1,57 @@
+package io.spirula.common.admin.http;
+
+import io.spirula.common.oidc.Thumbprints;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Verifies a server's chain up to its certificate with a thumbprint, or with the trust store if it has none. The JDK
+ * adds the check of the host name to trust managers of this plain type.
+ */
+record ThumbprintTrustManager(Thumbprints thumbprints) implements X509TrustManager {
+    SSLSocketFactory sockets() throws GeneralSecurityException {
+        if (thumbprints.isEmpty()) {
+            return SSLContext.getDefault().getSocketFactory();
+        }
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {this}, null);
+        return context.getSocketFactory();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        TrustManagerFactory factory;
+        try {
+            KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
+            anchors.load(null, null);
+            for (X509Certificate certificate : chain) {
+                if (thumbprints.contains(certificate)) {
+                    anchors.setCertificateEntry("anchor" + anchors.size(), certificate);
+                }
+            }
+            factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(anchors.size() == 0 ? null : anchors);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new CertificateException(e);
+        }
+        ((X509TrustManager) factory.getTrustManagers()[0]).checkServerTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        throw new CertificateException("only servers have thumbprints");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+}
