@@ -33,6 +33,20 @@ final class Browser implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("browser.timeout", 60));
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /**
+     * Runs a program without routing sockets. Chromium would abort its requests with ERR_NETWORK_CHANGED whenever
+     * another test's container changes the host's interfaces, and it has no switch against that.
+     */
+    private static final String WITHOUT_NETWORK_CHANGES = """
+            import errno, os, socket, sys
+            from seccomp import ALLOW, EQ, ERRNO, Arg, SyscallFilter
+            calls = SyscallFilter(ALLOW)
+            routing = Arg(0, EQ, socket.AF_NETLINK), Arg(2, EQ, socket.NETLINK_ROUTE)
+            calls.add_rule(ERRNO(errno.EAFNOSUPPORT), 'socket', *routing)
+            calls.load()
+            os.execvp(sys.argv[1], sys.argv[1:])
+            """;
+
     /** A key, with its name and code in keyboard events, the text that it types, and DevTools' modifier bits. */
     enum Key {
         TAB("Tab", 9, "", 0),
@@ -74,6 +88,9 @@ final class Browser implements AutoCloseable {
     static Browser start(Path profile, int width, int height) throws IOException {
         HostRequirement.program(PROGRAM);
         Process process = new ProcessBuilder(
+                        "/usr/bin/python3",
+                        "-c",
+                        WITHOUT_NETWORK_CHANGES,
                         PROGRAM,
                         "--headless=new",
                         "--no-sandbox",
@@ -95,15 +112,35 @@ final class Browser implements AutoCloseable {
                 .start();
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        for (String line = output.readLine(); line != null; line = output.readLine()) {
-            if (line.startsWith("DevTools listening on ")) {
-                Browser browser = new Browser(process, URI.create(line.substring(22)));
-                Thread.ofVirtual().start(() -> output.lines().forEach(ignored -> {}));
-                browser.open(width, height);
-                return browser;
-            }
+        CompletableFuture<URI> address = new CompletableFuture<>();
+        Thread.ofPlatform().daemon().start(() -> readOutput(output, address));
+        try {
+            Browser browser = new Browser(
+                    process,
+                    address.orTimeout(3 * PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                            .join());
+            browser.open(width, height);
+            return browser;
+        } catch (RuntimeException | AssertionError e) {
+            kill(process);
+            throw e;
         }
-        throw new IOException("Chromium ended without a DevTools address");
+    }
+
+    /** Reads Chromium's output to its end, and reports the address of DevTools. */
+    private static void readOutput(BufferedReader output, CompletableFuture<URI> address) {
+        try (output) {
+            String last = "";
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                last = line;
+                if (line.startsWith("DevTools listening on ")) {
+                    address.complete(URI.create(line.substring(22)));
+                }
+            }
+            address.completeExceptionally(new IOException("Chromium ended without a DevTools address: " + last));
+        } catch (IOException e) {
+            address.completeExceptionally(e);
+        }
     }
 
     private void open(int width, int height) {
@@ -252,6 +289,10 @@ final class Browser implements AutoCloseable {
     @Override
     public void close() {
         socket.abort();
+        kill(process);
+    }
+
+    private static void kill(Process process) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         process.onExit().join();
