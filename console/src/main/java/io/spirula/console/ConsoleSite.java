@@ -61,17 +61,20 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
     @Override
     public HttpServerResponse handle(HttpServerRequest request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return refusal(405, "method_not_allowed", "files can only be read").with("Allow", "GET, HEAD");
+            return HttpServerResponse.error(405, "method_not_allowed", "files can only be read")
+                    .with("Allow", "GET, HEAD");
         }
         String path = request.path().equals("/") ? "/index.html" : request.path();
         if (path.equals("/console.json")) {
             String name = server.name().toLowerCase(Locale.ROOT);
-            return json(200, Json.object().put("server", name).put("sso", singleSignOn.getAsBoolean()));
+            return HttpServerResponse.json(
+                            200, Json.object().put("server", name).put("sso", singleSignOn.getAsBoolean()))
+                    .with("Cache-Control", "no-store");
         }
         String type = TYPES.get(path.substring(path.lastIndexOf('.') + 1));
         byte[] content = type != null && NAME.matcher(path).matches() ? read(path) : null;
         if (type == null || content == null) {
-            return refusal(404, "not_found", "there is no " + path);
+            return HttpServerResponse.error(404, "not_found", "there is no " + path);
         }
         CRC32 checksum = new CRC32();
         checksum.update(content);
@@ -116,16 +119,5 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
         try (InputStream file = ConsoleSite.class.getResourceAsStream(name)) {
             return file == null ? null : file.readAllBytes();
         }
-    }
-
-    private static HttpServerResponse refusal(int status, String code, String detail) {
-        return json(
-                status, Json.object().put("status", status).put("code", code).put("detail", detail));
-    }
-
-    private static HttpServerResponse json(int status, Json body) {
-        return HttpServerResponse.of(
-                        status, "application/json", Json.render(body, "json").utf8())
-                .with("Cache-Control", "no-store");
     }
 }

@@ -86,7 +86,7 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
             if (bucket == null) {
                 crushNodes.put(node.id(), dumped);
             } else if ("host".equals(map.crushMap().typeName(bucket.type()))) {
-                node.children().forEach(child -> hosts.put(child, dumped));
+                map.crushMap().leaves(node.id()).forEach(osd -> hosts.put(osd, dumped));
             }
         }
         return Json.list(OsdIdParser.existing(map), osd -> {

@@ -14,6 +14,8 @@ const EXPANDED_NODES_MAX = 50;
 const isOsd = node => node.id >= 0;
 const nodeLink = node => link(isOsd(node) ? `#/osds/${node.id}` : url`#/osds/crush/${node.name}`, node.name);
 const place = node => node.ancestors.map(one => one.name).join(' / ');
+/** Counts each node once, although a bucket can be linked into several places. */
+const distinct = nodes => new Set(nodes.map(node => node.id)).size;
 
 /** Returns the nodes of the CRUSH tree in depth-first order, each with its ancestors and its OSDs. */
 async function loadTree() {
@@ -73,6 +75,7 @@ function Tree({ nodes }) {
     rows: nodes,
     collapsed: node => !node.ancestors.slice(top).every(isOpen),
     name: node => node.name,
+    rowKey: node => `${place(node)} / ${node.name}`,
     columns: [
       { title: 'Name', value: node => `${node.name} ${place(node)}`, cell: name },
       { title: 'State', value: node => states(node).map(([, text]) => text).join(' '), cell: stateBadges, wrap: true },
@@ -97,8 +100,8 @@ export const osds = {
   load: () => Promise.all([loadTree(), get('api/osd/flags')]),
   view: ({ data: [nodes, flags] }) => [
     heading(TITLE, {
-      note: `${plural(nodes.filter(isOsd).length, 'OSD')} on `
-        + plural(nodes.filter(node => node.type === 'host').length, 'host'),
+      note: `${plural(distinct(nodes.filter(isOsd)), 'OSD')} on `
+        + plural(distinct(nodes.filter(node => node.type === 'host')), 'host'),
       actions: [
         maintenanceFlags(flags).map(flag => badge('warning', flag)),
         may('osd', 'update') && button('Flags', () => editFlags(flags), { icon: 'flag' }),

@@ -14,7 +14,7 @@ const compare = (a, b) =>
  *   title, rows;
  *   columns: objects with title; value(row), by which to sort and filter; format(value) or cell(row, isRearranged);
  *     numeric; wrap, for long texts; minor, to hide it on a phone;
- *   name(row): a unique name, by default the value of the first column;
+ *   name(row): by default the value of the first column; rowKey(row), if names are not unique;
  *   actions(row): objects with label, icon and run();
  *   collapsed(row): whether to hide a row of a tree, unless the user filters or sorts;
  *   empty: the text for no rows; tools, footer: more content; pageSize;
@@ -45,7 +45,7 @@ function Table({ title, rows, name, actions, empty, tools, footer, collapsed, ..
         : column.title);
   }
 
-  const line = row => h('tr', { key: nameOf(row) },
+  const line = row => h('tr', { key: (more.rowKey ?? nameOf)(row) },
     columns.map(column => h('td', { class: classes(column) },
       column.cell ? column.cell(row, Boolean(text || order)) : formatted(column, row))),
     actions && h('td.row-actions', {}, (actions(row) || []).filter(Boolean).map(action =>

@@ -158,6 +158,7 @@ class ClusterConsoleTest {
     }
 
     @Test
+    @Order(3) // The pools of a file system would sort first.
     void aPoolAndAnImageAreCreatedAndDeletedAndTheirNamesStayText() {
         user.open("/pools");
         user.press("Create pool");
@@ -239,6 +240,20 @@ class ClusterConsoleTest {
         user.awaitText("The subvolume has no snapshots");
         delete("Delete", "home");
         user.awaitText("This group has no subvolumes");
+        delete("Delete group", "team");
+        user.awaitNoText("team");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void theTreeShowsLinkedHostsAndStrayOsds() {
+        run("{'prefix':'osd crush add-bucket','name':'second','type':'root'}");
+        run("{'prefix':'osd crush link','name':'node1','args':['root=second']}");
+        run("{'prefix':'osd create'}");
+        user.open("/osds");
+        user.awaitText("5 OSDs on 2 hosts");
+        user.open("/osds/4");
+        user.awaitText("Device class");
     }
 
     @Test
