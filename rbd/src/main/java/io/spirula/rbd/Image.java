@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.internal.RadosCalls;
+import io.spirula.rbd.internal.Arguments;
 import io.spirula.rbd.internal.ImageDiff;
 import io.spirula.rbd.internal.ImageHeader;
 import io.spirula.rbd.internal.ImageOperations;

@@ -1,6 +1,7 @@
 package io.spirula.rbd;
 
 import io.spirula.common.config.ClientConf;
+import io.spirula.rbd.internal.Arguments;
 import io.spirula.rbd.internal.ImageLayout;
 import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.util.Collections;

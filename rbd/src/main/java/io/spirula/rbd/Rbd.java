@@ -11,6 +11,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
+import io.spirula.rbd.internal.Arguments;
 import io.spirula.rbd.internal.ImageCreation;
 import io.spirula.rbd.internal.ImageDirectory;
 import io.spirula.rbd.internal.ImageHeader;

@@ -15,12 +15,12 @@ import io.spirula.mgr.dashboard.account.Role.SecurityScope;
 import io.spirula.mgr.rbd.ImageSpec;
 import io.spirula.mgr.rbd.RbdModuleConnection;
 import io.spirula.mgr.rbd.client.ImageAdministration;
-import io.spirula.rbd.Image;
 import io.spirula.rbd.ImageOptions;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -62,20 +62,20 @@ final class ImageRoutes {
         images.put(
                 one,
                 "Grows an image",
-                c -> change(c, "rbd resize", image -> image.resize(c.integer("size", 0))),
+                c -> change(c, "rbd resize", (all, name) -> all.grow(name, c.integer("size", 0))),
                 SPEC,
                 SIZE);
         images.delete(one, "Starts a task that deletes an image", this::delete, SPEC);
         images.post(
                 one + "/snap",
                 "Creates a snapshot",
-                c -> change(c, "rbd snap create", image -> image.createSnapshot(c.text("snapshot_name"))),
+                c -> change(c, "rbd snap create", (all, name) -> all.createSnapshot(name, c.text("snapshot_name"))),
                 SPEC,
                 SNAPSHOT);
         images.delete(
                 one + "/snap/{snapshot_name}",
                 "Deletes a snapshot",
-                c -> change(c, "rbd snap rm", image -> image.removeSnapshot(c.text("snapshot_name"))),
+                c -> change(c, "rbd snap rm", (all, name) -> all.removeSnapshot(name, c.text("snapshot_name"))),
                 SPEC,
                 SNAPSHOT);
         images.get(
@@ -114,13 +114,17 @@ final class ImageRoutes {
             throw ApiError.badRequest("'size' must not be negative, and names must not contain '/'");
         }
         requireRbdPool(pool);
-        ImageOptions defaults = ask(call, images -> images.rbd().defaultOptions());
+        ImageOptions defaults = ask(call, ImageAdministration::defaultOptions);
+        if (call.text("data_pool").isEmpty() && !defaults.dataPool().isEmpty()) {
+            throw ApiError.badRequest("name the data pool, because tenants can set the default, which is '"
+                    + CommandInvocation.shown(defaults.dataPool()) + "'");
+        }
         ImageOptions options =
                 call.text("data_pool").isEmpty() ? defaults : defaults.withDataPool(call.text("data_pool"));
         long dataPool = requireRbdPool(options.dataPool().isEmpty() ? pool : options.dataPool());
         return audited(call, "rbd create", () -> {
             manager.commit(new MonitorStateChange.EnableSelfManagedSnaps(dataPool));
-            run(call, images -> images.rbd().create(call.text("name"), sizeBytes, options));
+            run(call, images -> images.create(call.text("name"), sizeBytes, options));
         });
     }
 
@@ -145,11 +149,11 @@ final class ImageRoutes {
                 call, "rbd task add remove", "image_spec", spec(call).toString());
     }
 
-    private @Nullable Object change(ApiCall call, String operation, Consumer<Image> change) {
+    private @Nullable Object change(ApiCall call, String operation, BiConsumer<ImageAdministration, String> change) {
         return audited(
                 call,
                 operation,
-                () -> run(call, images -> images.change(spec(call).image(), change)));
+                () -> run(call, images -> change.accept(images, spec(call).image())));
     }
 
     /** Makes a change that is no command of the monitors, and records it in the audit log as they would. */

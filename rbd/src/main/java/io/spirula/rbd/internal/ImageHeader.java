@@ -260,11 +260,17 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
         return data < 0 ? pool : pool.other(data, pool.io().namespace());
     }
 
-    /** Returns the pool with the image's data. Fails with ENODEV if it has been deleted. */
+    /**
+     * Returns the pool with the image's data. Fails with ENODEV if it has been deleted, and for the manager with
+     * EOPNOTSUPP if it is {@linkplain #hasSeparateDataPool separate}.
+     */
     RbdPoolNamespace existingDataPool() {
         RbdPoolNamespace data = dataPool();
         if (data == null) {
             throw RadosException.of(Errno.ENODEV, "the data pool of " + describe() + " does not exist");
+        }
+        if (pool.isManager() && data.io().poolId() != pool.io().poolId()) {
+            throw RadosException.of(Errno.EOPNOTSUPP, "its data is in another pool");
         }
         return data;
     }

@@ -116,10 +116,7 @@ public record ImageView(
         IoCtx data = answer.apply("get_data_pool").u64() < 0
                 ? pool.io()
                 : image.existingDataPool().io();
-        refuseIf(
-                pool.isManager() && data.poolId() != pool.io().poolId(),
-                Errno.EOPNOTSUPP,
-                "its data is in another pool");
+
         refuseIf(prefix.length() > NAME_LENGTH_MAX, Errno.ENAMETOOLONG, "the image's object prefix");
         SnapContext snaps = answer.apply("get_snapcontext").get(SnapContext.CODEC);
         Decoder overlap = answer.apply("parent_overlap_get");

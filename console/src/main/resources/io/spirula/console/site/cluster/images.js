@@ -13,6 +13,7 @@ const PAGE_SIZE = 50;
 const specOf = one => [one.pool_name, one.namespace, one.name].filter(Boolean).join('/');
 const listOf = one => url`#/images?pool=${one.pool_name}&namespace=${one.namespace}`;
 const mayChange = () => may('rbd-image', 'update');
+const mayEdit = one => mayChange() && !one.data_pool;
 
 async function loadImages({ query }) {
   const all = (await get('api/pool?attrs=type,application_metadata'))
@@ -29,7 +30,7 @@ async function loadImages({ query }) {
     get(url`api/block/image?pool_name=${pool}&namespace=${namespace}&` + paging),
     get(url`api/block/pool/${pool}/namespace`),
   ]).catch(error => [[{ value: [], total: 0, error }], []]);
-  const dataPools = all.map(one => one.pool_name).filter(name => name !== pool);
+  const dataPools = all.map(one => one.pool_name);
   return { pools, pool, dataPools, namespace, namespaces: namespaces.map(one => one.namespace), page };
 }
 
@@ -38,7 +39,7 @@ const createImage = ({ pool, namespace, dataPools }) => formDialog({
   fields: [
     { name: 'name', label: 'Name', required: true },
     { name: 'size', label: 'Size', type: 'size', value: '10 GiB', required: true },
-    dataPools.length > 0 && { name: 'data_pool', label: 'Data pool', options: [['', 'Default'], ...dataPools] },
+    { name: 'data_pool', label: 'Data pool', options: [['', 'Default'], ...dataPools] },
   ],
   submit: 'Create',
   run: values => post('api/block/image', { pool_name: pool, namespace, ...values }),
@@ -117,10 +118,12 @@ export const image = {
     heading(data.name, {
       trail: [['Images', listOf(data)]],
       actions: mayChange() && [
-        button('Grow', () => grow(data), { icon: 'arrows-angle-expand' }),
+        mayEdit(data) && button('Grow', () => grow(data), { icon: 'arrows-angle-expand' }),
         button('Delete', () => deleteImage(data), { icon: 'trash' }),
       ],
     }),
+    mayChange() && data.data_pool
+      && notice('info', 'This image has a separate data pool. Use the rbd tool to grow it or to change its snapshots.'),
     card('Properties', facts([
       ['Size', bytes(data.size)],
       ['Pool', poolLink(data.pool_name)],
@@ -135,13 +138,13 @@ export const image = {
       title: 'Snapshots',
       rows: data.snapshots,
       empty: 'The image has no snapshots.',
-      tools: mayChange() && button('Create snapshot', () => createSnapshot(data), { icon: 'camera' }),
+      tools: mayEdit(data) && button('Create snapshot', () => createSnapshot(data), { icon: 'camera' }),
       columns: [
         { title: 'Name', value: one => one.name, wrap: true },
         { title: 'Size', value: one => one.size, format: bytes, numeric: true },
         { title: 'Created', value: one => one.timestamp, format: dateTime, minor: true },
       ],
-      actions: mayChange() && (({ name }) => [{
+      actions: mayEdit(data) && (({ name }) => [{
         label: 'Delete', icon: 'trash',
         run: () => deleteDialog({ kind: 'snapshot', name, run: () => remove(pathOf(data) + url`/snap/${name}`) }),
       }]),

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.it.interop.Await;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.WriteOperation;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.Rbd;
 import java.net.http.HttpResponse;
@@ -49,10 +52,18 @@ class ImageApiTest {
     }
 
     @Test
-    void anOpenImageWithADataPoolGrowsAndGetsSnapshotsButIsNotDeleted() {
-        String path = "block/image/disks%2Fvm";
-        send("POST", "block/image", "{'pool_name':'disks','name':'vm','size':4096,'data_pool':'ec'}", 201);
-        Rbd rbd = Rbd.of(cluster.rados().ioCtx("disks"));
+    void anOpenImageInANamespaceGrowsAndGetsSnapshotsButIsNotDeleted() {
+        String path = "block/image/disks%2Fteam%2Fvm";
+        IoCtx team = cluster.rados().ioCtx("disks").withNamespace("team");
+        change(team, "rbd_directory", "dir_state_set", new Encoder().u8(0));
+        change(team.withNamespace(""), "rbd_namespace", "namespace_add", new Encoder().string("team"));
+        assertThat(send("GET", "block/pool/disks/namespace", "", 200).findValuesAsText("namespace"))
+                .containsExactly("team");
+        send("POST", "block/image", "{'pool_name':'disks','name':'vm','size':4096,'namespace':'team'}", 201);
+        assertThat(send("GET", "block/image?pool_name=disks&namespace=team", "", 200)
+                        .findValuesAsText("name"))
+                .containsExactly("vm");
+        Rbd rbd = Rbd.of(team);
         try (Image image = rbd.open("vm")) {
             image.write(0, Bytes.of("old"));
             send("POST", path + "/snap", "{'snapshot_name':'s'}", 201);
@@ -64,13 +75,55 @@ class ImageApiTest {
             send("PUT", path, "{'size':1}", 400);
             JsonNode described = send("GET", path, "", 200);
             assertThat(described.path("size").asInt()).isEqualTo(8192);
-            assertThat(described.path("data_pool").asText()).isEqualTo("ec");
+            assertThat(image.info().features()).isEqualTo(rbd.defaultOptions().features());
             assertThat(described.at("/snapshots/0/size").asInt()).isEqualTo(4096);
             send("DELETE", path + "/snap/s", "", 204);
             send("DELETE", path, "", 409);
         }
         send("DELETE", path, "", 204);
         Await.that("the removal of the image", () -> rbd.list().toString(), names -> !names.contains("vm"));
+    }
+
+    private static void change(IoCtx io, String object, String method, Encoder input) {
+        WriteOperation operation = new WriteOperation();
+        operation.exec("rbd", method, input.toBytes());
+        io.operate(Bytes.of(object), operation);
+    }
+
+    @Test
+    void aForgedHeaderCannotMakeTheManagerRemoveASnapshotInAnotherPool() {
+        send("POST", "block/image", "{'pool_name':'disks','name':'forged','size':1,'data_pool':'ec'}", 201);
+        String path = "block/image/disks%2Fforged";
+        JsonNode described = send("GET", path, "", 200);
+        assertThat(described.path("data_pool").asText()).isEqualTo("ec");
+        long ofVictim = cluster.rados().ioCtx("ec").createSelfManagedSnapshot();
+        change(
+                cluster.rados().ioCtx("disks"),
+                "rbd_header." + described.path("id").asText(),
+                "snapshot_add",
+                new Encoder().string("bait").u64(ofVictim).struct(1, 1, out -> out.u32(0)));
+        assertThat(List.of(
+                        send("DELETE", path + "/snap/bait", "", 400),
+                        send("POST", path + "/snap", "{'snapshot_name':'s'}", 400),
+                        send("PUT", path, "{'size':2}", 400)))
+                .allMatch(answer -> answer.path("detail").asText().contains("its data is in another pool"));
+        assertThat(send("GET", path, "", 200).path("snapshots").findValuesAsText("name"))
+                .containsExactly("bait");
+    }
+
+    @Test
+    void aTenantCannotChooseTheDataPoolOfANewImage() {
+        send("POST", "pool", "{'pg_num':1,'application_metadata':['rbd'],'pool_type':'replicated','pool':'own'}", 201);
+        cluster.rados().waitForLatestOsdMap();
+        change(
+                cluster.rados().ioCtx("own"),
+                "rbd_info",
+                "metadata_set",
+                new Encoder().u32(1).string("conf_rbd_default_data_pool").string("ec"));
+        String image = "{'pool_name':'own','name':'x','size':1";
+        assertThat(send("POST", "block/image", image + "}", 400).path("detail").asText())
+                .contains("which is 'ec'");
+        send("POST", "block/image", image + ",'data_pool':'own'}", 201);
     }
 
     @Test

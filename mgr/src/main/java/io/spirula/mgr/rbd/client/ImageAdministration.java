@@ -9,11 +9,16 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
-import io.spirula.rbd.Image;
+import io.spirula.rbd.ImageOptions;
 import io.spirula.rbd.Rbd;
+import io.spirula.rbd.internal.Arguments;
+import io.spirula.rbd.internal.ImageCreation;
 import io.spirula.rbd.internal.ImageDirectory;
 import io.spirula.rbd.internal.ImageHeader;
+import io.spirula.rbd.internal.ImageLayout;
+import io.spirula.rbd.internal.ImageOperations;
 import io.spirula.rbd.internal.ImageView;
+import io.spirula.rbd.internal.OpenImage;
 import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.util.List;
 import java.util.function.Consumer;
@@ -126,16 +131,44 @@ public record ImageAdministration(RbdPoolNamespace pool) {
                 .toList();
     }
 
-    /** Returns the library's API, which trusts headers as the tool {@code rbd} does. Only for administrators. */
-    public Rbd rbd() {
-        return Rbd.of(pool.io());
+    /** Returns the options for new images. The pool's tenants can set them. */
+    public ImageOptions defaultOptions() {
+        return Rbd.of(pool.io()).defaultOptions();
     }
 
-    /** Opens an image for a change that an administrator has asked for. */
-    public void change(String name, Consumer<Image> change) {
-        manageable(name);
-        try (Image image = rbd().open(name)) {
-            change.accept(image);
+    /** Creates an image. {@link Rbd} is unfit for the manager, because it trusts headers, also when it cleans up. */
+    public void create(String name, long sizeBytes, ImageOptions options) {
+        ImageLayout layout = ImageLayout.of(options.objectSize(), options.stripeUnit(), options.stripeCount());
+        long features = options.features().stream()
+                .mapToLong(feature -> 1L << ImageView.FEATURE_NAMES.indexOf(feature.toString()))
+                .sum();
+        new ImageCreation(pool, Arguments.name(name), layout, features, options.dataPool())
+                .create(Arguments.bytes(sizeBytes), _ -> {});
+    }
+
+    public void grow(String name, long sizeBytes) {
+        change(name, image -> image.resize(Arguments.bytes(sizeBytes), false, _ -> {}));
+    }
+
+    public void createSnapshot(String name, String snapshot) {
+        change(name, image -> image.createSnapshot(Arguments.name(snapshot)));
+    }
+
+    public void removeSnapshot(String name, String snapshot) {
+        change(name, image -> image.removeSnapshot(snapshot));
+    }
+
+    /** Changes an image within the limits of the manager's tasks, which exclude a separate data pool. */
+    private void change(String name, Consumer<ImageOperations> change) {
+        try (OpenImage image = OpenImage.forWriting(manageable(name))) {
+            change.accept(new ImageOperations(image));
+        } catch (RadosException e) {
+            refuseIf(
+                    e.is(Errno.EOPNOTSUPP),
+                    Errno.EINVAL,
+                    "the manager cannot change this image (" + CommandInvocation.shown(e.detail())
+                            + "): use the rbd tool");
+            throw e;
         }
     }
 }
