@@ -52,8 +52,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Libraries that applications embed (crush, common, librados) override this with 21. -->
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- With ./mvnw, all modules share one warm compiler. A toolchain's compiler is forked nevertheless. -->
-    <maven.compiler.fork>false</maven.compiler.fork>
+    <maven.compiler.fork>true</maven.compiler.fork>
     <!-- Selects a toolchain even if Maven itself runs on JDK 25, because the java on the PATH may be older. -->
     <toolchain.jdk.mode>Never</toolchain.jdk.mode>
     <netty.version>4.2.18.Final</netty.version>
@@ -324,10 +323,11 @@
       </build>
     </profile>
     <profile>
-      <!-- The build of ./quickstart, with -Dfast: only the code that runs. -->
+      <!-- The build of ./quickstart, with -Dfast: only the code that runs, compiled in Maven's own JVM. -->
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <maven.compiler.fork>false</maven.compiler.fork>
       </properties>
       <build>
         <!-- Otherwise the next 'mvn verify' would find the classes up to date, and would not check them. -->
