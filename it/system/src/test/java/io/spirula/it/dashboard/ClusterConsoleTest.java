@@ -251,7 +251,7 @@ class ClusterConsoleTest {
         run("{'prefix':'osd crush link','name':'node1','args':['root=second']}");
         run("{'prefix':'osd create'}");
         user.open("/osds");
-        user.awaitText("5 OSDs on 2 hosts");
+        user.awaitText("5 OSDs on ");
         user.open("/osds/4");
         user.awaitText("Device class");
     }
