@@ -63,9 +63,8 @@ final class GatewayClient implements AutoCloseable {
         byte[] bytes = isIam ? parameters.getBytes(StandardCharsets.UTF_8) : original.body();
         InputStream stream = original.stream();
         long length = stream == null ? bytes.length : length(original);
-        HttpRequest.BodyPublisher body = stream == null || length == 0
-                ? BodyPublishers.ofByteArray(bytes)
-                : BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(() -> stream), length);
+        HttpRequest.BodyPublisher body =
+                stream == null || length == 0 ? BodyPublishers.ofByteArray(bytes) : new UploadBody(stream, length);
         HttpRequest.Builder signed = HttpRequest.newBuilder(uri)
                 .method(request.method(), body)
                 .expectContinue(length >= EXPECT_CONTINUE_BYTES)

@@ -69,6 +69,7 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
             DemoDashboard dashboard = DemoDashboard.enable(rados, clusterDir, cluster.dashboardPort());
             probe.await(daemons);
             store(rados, file);
+            DemoDashboard.connectGateway(rados, clusterDir);
             dashboard.await();
             clusterDir.writePrivately(clusterDir.environment(), environment());
             List<String> complaints = probe.await(daemons);

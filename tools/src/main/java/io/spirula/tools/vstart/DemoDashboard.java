@@ -1,12 +1,20 @@
 package io.spirula.tools.vstart;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.spirula.common.command.Json;
 import io.spirula.librados.Rados;
+import io.spirula.rgw.gateway.User;
+import io.spirula.tools.rgwadmin.RadosgwAdmin;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /** The dashboard of a {@link Demo}. It listens on loopback without TLS, so that browsers show no warning. */
@@ -43,6 +51,34 @@ record DemoDashboard(URI address, String password) {
             Demo.command(rados, "mgr module enable", Json.object().put("module", "dashboard"), "");
             return new DemoDashboard(URI.create("http://127.0.0.1:" + chosen + "/"), password);
         }
+    }
+
+    /**
+     * Connects the console to the running gateway. The console acts as the gateway's first user, so that the printed
+     * keys own the buckets that it creates.
+     *
+     * @throws VstartException if that user cannot be made an administrator
+     */
+    static void connectGateway(Rados rados, ClusterDirectory clusterDir) {
+        List<String> words = List.of(
+                "--conf=" + clusterDir.conf(),
+                "user",
+                "modify",
+                "--uid=" + User.FIRST,
+                "--admin",
+                "--caps=user-policy=*");
+        var user = new ByteArrayOutputStream();
+        var error = new ByteArrayOutputStream();
+        if (RadosgwAdmin.run(words, Map.of(), new PrintStream(user, true, UTF_8), new PrintStream(error, true, UTF_8))
+                != 0) {
+            throw new VstartException("vstart: cannot connect the console to S3: "
+                    + error.toString(UTF_8).strip());
+        }
+        Demo.command(
+                rados,
+                "dashboard connect-rgw",
+                Json.object().put("url", clusterDir.gatewayUrl()),
+                user.toString(UTF_8));
     }
 
     private static void set(Rados rados, String option, String value) {

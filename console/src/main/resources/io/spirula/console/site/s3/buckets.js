@@ -30,6 +30,8 @@ async function ownBuckets(token) {
 export const setVersioning = (bucket, Status) =>
   s3('PUT', { bucket, query: { versioning: '' }, xml: { VersioningConfiguration: { Status } } });
 
+const exists = bucket => s3('HEAD', { bucket }).catch(onStatus({ 400: false, 403: false, 404: false }));
+
 const create = () => formDialog({
   title: 'Create bucket',
   fields: [
@@ -43,7 +45,9 @@ const create = () => formDialog({
   done: 'Created the bucket.',
   async run({ bucket, uid, versions, lock }) {
     // CreateBucket also succeeds for a bucket that the user already has, which must not get other settings here.
-    if (await s3('HEAD', { bucket }).catch(onStatus({ 400: false, 403: false, 404: false }))) {
+    // The bucket then moves to its owner's tenant, where its name must be free, too.
+    const tenant = uid?.match(/^(.+)\$/)?.[1];
+    if (await exists(bucket) || (tenant && await exists(`${tenant}:${bucket}`))) {
       throw new Error('A bucket with this name exists.');
     }
     if (uid && !await admin('GET', 'user', { uid }).catch(onStatus({ 404: false }))) {

@@ -4,8 +4,9 @@ import { may, session } from '../session.js';
 import { all, fromXml, toXml } from './xml.js';
 
 const SILENCE_MS = 90_000;
-const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) =>
-  Array(8).fill().reduce(crc => (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0), byte));
+/** The entry 256 * n + byte is the CRC of a byte that n zeros follow, so that one step can take eight bytes. */
+const CRC_TABLE = Int32Array.from({ length: 8 * 256 }, (_, i) =>
+  Array(8 + 8 * (i >> 8)).fill().reduce(crc => (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0), i & 255));
 
 /** Returns the scope for a type of admin capability, such as 'users'. The manager has one scope for all of them. */
 export const scopeOf = type => (session.server === 'manager' ? 'rgw' : `rgw-${type}`);
@@ -17,12 +18,20 @@ export const queryOf = (values = {}) =>
 
 export const s3Url = ({ bucket = '', key, query }) => `api/rgw/s3?${queryOf({ bucket, key, query: queryOf(query) })}`;
 
-/** Returns the CRC-32 of a Blob as S3 writes it. Browsers offer their own digests only to pages with TLS. */
-async function crc32(blob) {
-  const data = new Uint8Array(await blob.arrayBuffer());
+/** Returns the CRC-32 of a DataView as S3 writes it. Browsers offer their own digests only to pages with TLS. */
+function crc32(data) {
+  const table = CRC_TABLE;
+  const size = data.byteLength;
   let crc = -1;
-  for (let i = 0; i < data.length; i++) {
-    crc = CRC_TABLE[(crc ^ data[i]) & 255] ^ (crc >>> 8);
+  let i = 0;
+  for (; i < size % 8; i++) {
+    crc = table[(crc ^ data.getUint8(i)) & 255] ^ (crc >>> 8);
+  }
+  for (; i < size; i += 8) {
+    const a = data.getInt32(i, true) ^ crc;
+    const b = data.getInt32(i + 4, true);
+    crc = table[0x700 | a & 255] ^ table[0x600 | a >> 8 & 255] ^ table[0x500 | a >> 16 & 255] ^ table[0x400 | a >>> 24]
+      ^ table[0x300 | b & 255] ^ table[0x200 | b >> 8 & 255] ^ table[0x100 | b >> 16 & 255] ^ table[b >>> 24];
   }
   return btoa(String.fromCharCode(...[24, 16, 8, 0].map(shift => (~crc >>> shift) & 255)));
 }
@@ -80,7 +89,7 @@ function send(method, address, { headers = {}, body, signal, onProgress } = {}) 
 export async function s3(method, { xml, body = xml && toXml(xml), headers, ...options }) {
   const blob = typeof body === 'string' ? new Blob([body]) : body;
   // In CompleteMultipartUpload, this header would be the checksum of the object.
-  const checksum = blob && !xml?.CompleteMultipartUpload && await crc32(blob);
+  const checksum = blob && !xml?.CompleteMultipartUpload && crc32(new DataView(await blob.arrayBuffer()));
   const checked = { ...headers, 'x-amz-checksum-crc32': checksum };
   return send(method, s3Url(options), { ...options, body: blob, headers: checked });
 }

@@ -164,7 +164,7 @@ export async function deleteAll({ bucket, key, prefix = key }, withVersions, { s
     const entries = page.entries.filter(entry => key === undefined || entry.key === key);
     await deleteEntries(bucket, entries, signal);
     advance?.(entries.length);
-    // A deleted version cannot mark a position, so a listing of versions starts again.
-    from = entries.length === page.entries.length && page.next && (withVersions ? {} : page.next);
+    // A deleted version cannot mark a position, so a listing of versions repeats its request.
+    from = entries.length === page.entries.length && page.next && (withVersions && entries.length > 0 ? from : page.next);
   }
 }

@@ -6,24 +6,29 @@ import { table } from '../ui/table.js';
 import { badge, figures, heading, notice } from '../ui/widgets.js';
 import { admin } from './gateway.js';
 
+/** Gateways report every few seconds. The rest allows for the browser's clock. */
+const STALE_MS = 120_000;
+
 const problemOf = zone => zone.problem || zone.period_problem;
 
-function state(zone) {
+function state(zone, isStale) {
   if (problemOf(zone)) {
     return badge('danger', 'failing');
   }
-  if (!zone.counted_ms) {
+  if (isStale || !zone.counted_ms) {
     return badge('secondary', 'unknown');
   }
   return zone.pending_changes + zone.full_sync_buckets > 0 ? badge('warning', 'behind') : badge('success', 'caught up');
 }
 
 function view({ data: { realm, zone, master_zone: master, written_ms: reported, problems = [], zones = [] } }) {
+  const isStale = Date.now() - reported > STALE_MS;
   const buckets = zones.flatMap(other => other.buckets.map(bucket => ({ zone: other.name, ...bucket })));
   const changes = { title: 'Changes to send', value: row => row.pending_changes, format: count, numeric: true };
   return [
     heading('Sites', { note: realm && reported > 0 && `As reported at ${dateTime(reported)}` }),
     realm && figures([['Realm', realm], ['This zone', zone], ['Master zone', master]]),
+    isStale && zones.length > 0 && notice('warning', `No gateway has reported since ${dateTime(reported)}.`),
     realm && problems.map(problem => notice('warning', problem)),
     zones.filter(other => problemOf(other) || other.delay)
       .map(other => notice('warning', `${other.name}: ${problemOf(other) || other.delay}`)),
@@ -32,7 +37,7 @@ function view({ data: { realm, zone, master_zone: master, written_ms: reported, 
       rows: zones,
       columns: [
         { title: 'Zone', value: row => row.name },
-        { title: 'State', cell: state },
+        { title: 'State', cell: row => state(row, isStale) },
         { title: 'Behind by', value: row => row.behind_seconds, format: duration, numeric: true },
         { ...changes, minor: true },
         { title: 'Data to send', value: row => row.pending_bytes, format: bytes, numeric: true, minor: true },

@@ -330,13 +330,58 @@ class ObjectConsoleTest {
         var bucket = new SyncBacklog.BucketBacklog("reports", 1234, now - 90_000, "");
         var backlog = new SyncBacklog(now, 1234, 5 << 20, now - 90_000, 0, List.of(bucket), List.of());
         var peer = new SyncStatus.PeerZoneSyncStatus("paris", "no answer in time", "", "", 0, 0, backlog);
-        new ZoneConfigStore(gateway.storage().store().table(GatewayStorageLayer.ROOT))
-                .put(ZoneConfigStore.STATUS, new SyncStatus("a", now, now, new TreeMap<>(), List.of(peer)))
-                .join();
+        report(now, peer);
         user.open("/sites?again");
         List.of("no answer in time", "failing", "1,234", "5 MiB", "reports").forEach(user::awaitText);
         user.inspect("s3-sites");
+
+        long old = now - Duration.ofHours(1).toMillis();
+        var empty = new SyncBacklog(old, 0, 0, old, 0, List.of(), List.of());
+        report(old, new SyncStatus.PeerZoneSyncStatus("paris", "", "", "", 0, 0, empty));
+        user.open("/sites");
+        user.awaitText("No gateway has reported since");
+        assertThat(browser.text()).doesNotContain("caught up");
         user.assertNoProblems();
+    }
+
+    private static void report(long timeMs, SyncStatus.PeerZoneSyncStatus peer) {
+        new ZoneConfigStore(gateway.storage().store().table(GatewayStorageLayer.ROOT))
+                .put(ZoneConfigStore.STATUS, new SyncStatus("a", timeMs, timeMs, new TreeMap<>(), List.of(peer)))
+                .join();
+    }
+
+    @Test
+    void tenantsAndNamesThatNeedEncodingWork() {
+        ok(root.admin("PUT", "user", "uid=acme$eve&display-name=Eve&access-key=eve&secret-key=eve-secret"));
+        user.open("/buckets");
+        form("Create bucket", "Create", "Name", "music", "Owner", "acme$eve");
+        user.press("Create bucket");
+        user.fill("Name", "music");
+        user.fill("Owner", "acme$eve");
+        user.press("Create");
+        user.awaitText("A bucket with this name exists");
+        user.submit("Cancel");
+        assertThat(root.s3("HEAD", "music", "", "", "").statusCode()).isEqualTo(404);
+
+        String name = "a b%20+歌.txt";
+        String key = "звук &%/" + name;
+        ok(root.logIn("eve", "eve-secret").s3("PUT", "music", key, "", "song"));
+        user.open("/s3-users/acme%24eve");
+        form("Edit", "Save", "Full name", "Eve Adams");
+        user.awaitText("Eve Adams");
+        user.press("acme:music");
+        user.press("звук &%/");
+        form("Share " + name, "Create link");
+        String link = shown("Link");
+        user.submit("Close");
+        HttpResponse<String> shared = root.send("GET", link, "");
+        assertThat(ok(shared)).isEqualTo("song");
+        assertThat(shared.headers().firstValue("content-disposition"))
+                .contains("attachment; filename*=UTF-8''a%20b%2520%2B%E6%AD%8C.txt");
+        assertThat(ok(root.s3("GET", "acme:music", key, "", ""))).isEqualTo("song");
+        form("Delete " + name, "Delete", CONFIRMATION, name);
+        assertThat(root.send("GET", link, "").statusCode()).isEqualTo(404);
+        user.assertNoProblems(403, 404);
     }
 
     /** Opens a dialog, fills pairs of a label and a text, and submits it. */

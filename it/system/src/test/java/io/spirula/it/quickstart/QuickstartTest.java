@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.tier.SystemTier;
+import io.spirula.rgw.console.ConsoleClient;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,17 +100,12 @@ class QuickstartTest {
     private String quickstart() throws Exception {
         String out = shell.run(List.of(checkout + "/quickstart"), PATIENCE).ok().out();
         assertThat(out).contains("RADOS:  stored demo/README.md", "S3:     stored demo/README.md", "Health: HEALTH_OK");
-        String login = "{\"username\": \"admin\", \"password\": \"" + group(out, "password (\\w+)") + "\"}";
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + group(out, DASHBOARD_PORT) + "/api/auth"))
-                .header("Content-Type", "application/json")
-                .timeout(Duration.ofMinutes(1))
-                .POST(HttpRequest.BodyPublishers.ofString(login))
-                .build();
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            assertThat(client.send(request, HttpResponse.BodyHandlers.ofString())
-                            .body())
-                    .contains("\"token\"");
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            ConsoleClient console = new ConsoleClient(http, "http://127.0.0.1:" + group(out, DASHBOARD_PORT) + "/", "")
+                    .logIn("admin", group(out, "password (\\w+)"));
+            assertThat(ConsoleClient.ok(console.admin("GET", "bucket", "stats=true")))
+                    .contains("\"files\"");
+            ConsoleClient.ok(console.send("GET", "api/rgw/iam?action=ListPolicies", ""));
         }
         return out;
     }

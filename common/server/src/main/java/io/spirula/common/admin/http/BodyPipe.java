@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP body that a network thread delivers and another thread reads with blocking calls. The pipe asks for data only
- * when it is empty, so it holds no more than one delivery, and a slow reader slows the sender down.
+ * when it is empty, so it holds only what one demand brings, and a slow reader slows the sender down.
  */
 public final class BodyPipe extends InputStream {
     private final Duration timeout;
@@ -33,7 +33,7 @@ public final class BodyPipe extends InputStream {
      * Creates an empty pipe.
      *
      * @param timeout the longest time that a read waits for data
-     * @param demand asks the network for one more delivery; must not block
+     * @param demand asks the network for a bounded amount of data; must not block
      * @param cancel tells the network that the reader has closed the pipe before the end of the body
      */
     public BodyPipe(Duration timeout, Runnable demand, Runnable cancel) {

@@ -71,6 +71,9 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
      */
     private static final int MAX_WAITING_PARTS = 128;
 
+    /** The chunks of a streamed body after which reading pauses, until the handler has taken them all. */
+    private static final int READ_AHEAD_PARTS = 4;
+
     private static final int SEND_CHUNK_BYTES = 32 << 10;
     private static final int STREAM_CHUNK_BYTES = 128 << 10;
     private static final int RECEIVE_SECONDS = 30;
@@ -103,6 +106,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     /** The streamed body of the current request, until its end has arrived. */
     private @Nullable BodyPipe upload;
 
+    private int partsAhead;
     private boolean holdsSlot;
     private boolean inputEnded;
     /**
@@ -227,12 +231,15 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
 
     private void resumeUpload() {
         if (upload != null) {
+            partsAhead = 0;
             channel.config().setAutoRead(true);
         }
     }
 
     private void deliver(BodyPipe pipe, HttpContent part) {
-        channel.config().setAutoRead(false);
+        if (++partsAhead >= READ_AHEAD_PARTS || part instanceof LastHttpContent) {
+            channel.config().setAutoRead(false);
+        }
         pipe.deliver(List.of(ByteBuffer.wrap(ByteBufUtil.getBytes(part.content()))));
         if (part instanceof LastHttpContent) {
             upload = null;

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  */
 final class StrictRequestDecoder extends HttpRequestDecoder {
     private static final int MAX_HEAD_BYTES = 64 << 10;
+    private static final int MAX_CHUNK_BYTES = 64 << 10;
     private static final int MAX_HEADERS = 200;
     private static final Pattern REQUEST_LINE = Pattern.compile("[A-Z]{1,16} [!-~]+ HTTP/1\\.[01]");
 
@@ -38,6 +39,7 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(MAX_HEAD_BYTES)
                 .setMaxHeaderSize(MAX_HEAD_BYTES)
+                .setMaxChunkSize(MAX_CHUNK_BYTES)
                 .setStrictLineParsing(true)
                 .setHeadersFactory(counting(DefaultHttpHeadersFactory.headersFactory(), headerCount))
                 .setTrailersFactory(counting(DefaultHttpHeadersFactory.trailersFactory(), headerCount)));
