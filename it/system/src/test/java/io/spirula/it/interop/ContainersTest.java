@@ -46,6 +46,7 @@ class ContainersTest {
                 .replaceAll("(?<= )s3(?=[ :])", name)
                 .replace(" spirula ", " " + Docker.IMAGE + " ")
                 .replace("127.0.0.1:9000", "127.0.0.1:" + port)
+                .replace("-p 9001:", "-p 127.0.0.1::")
                 .replace("-p 9000:", "-p 127.0.0.1:" + port + ":");
         Shell shell = new Shell(Map.of());
         try {
