@@ -12,16 +12,20 @@ import io.spirula.common.store.repair.SecondChecksums;
 import io.spirula.common.store.repair.TableFileScrub;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.NewObjectMetadata;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Table;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.ByteSource;
@@ -628,6 +632,34 @@ class DatabaseRepairTest {
             assertThat(e).hasMessageContaining("is damaged");
         }
         assertThat(damageLog()).contains("restore a backup");
+    }
+
+    @Test
+    void aRebuildRestoresTheIdsOfImportedVersions() throws IOException {
+        Path file = newest(".sst");
+        Bytes key = Bytes.of("imported");
+        try (Gateway gateway = Gateway.open(directory)) {
+            Table index = gateway.layer.index(gateway.bucket());
+            for (String id : List.of("1", "2")) {
+                BucketObjects objects = gateway.objects()
+                        .importing(new BucketObjects.Origin(id.repeat(32), false, false, Instant.EPOCH));
+                var metadata = new NewObjectMetadata(
+                        "",
+                        "STANDARD",
+                        0,
+                        Bytes.EMPTY,
+                        Map.of(),
+                        () -> Map.of(ObjectAttributeNames.IMPORTED, "", ObjectAttributeNames.VERSION_ID, id));
+                get(() -> objects.put(key, metadata, ByteSource.EMPTY, _ -> {}));
+                get(() -> index.commit(new RowCompareAndSet(key).remove(BucketIndexEntry.orderOf(id))));
+            }
+        }
+        spoil(file, text(file).indexOf("INLINE") + 2500);
+        try (Gateway gateway = Gateway.open(directory)) {
+            assertThat(gateway.lost()).isNotEmpty();
+            BucketObjects objects = gateway.objects();
+            assertThat(get(() -> objects.find(key, "2"))).isNotNull();
+        }
     }
 
     @Test
