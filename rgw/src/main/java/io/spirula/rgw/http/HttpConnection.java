@@ -22,7 +22,6 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
@@ -212,9 +211,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         ByteBuffer target = space.hasRemaining() ? space : ByteBuffer.allocate(data.readableBytes());
         ByteBuffer part = target.slice(target.position(), Math.min(data.readableBytes(), target.remaining()));
         data.readBytes(part.duplicate());
-        return part.isDirect()
-                ? PooledBuffer.wrap(part, null, () -> {})
-                : Bytes.wrap(part.array(), part.arrayOffset(), part.remaining());
+        return ByteSource.viewOf(part);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.spirula.rgw.stream;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -53,6 +54,13 @@ public interface ByteSource {
 
     /** Releases the stream's resources if its reader stops before the end. May be called more than once. */
     default void close() {}
+
+    /** Returns the result of {@link #nextInto} for a filled slice of its space, whose position is 0. */
+    static Bytes viewOf(ByteBuffer part) {
+        return part.isDirect()
+                ? PooledBuffer.wrap(part, null, () -> {})
+                : Bytes.wrap(part.array(), part.arrayOffset(), part.remaining());
+    }
 
     /** Returns a stream of one piece. */
     static ByteSource of(Bytes data) {

@@ -271,17 +271,19 @@ public final class RadosgwAdmin {
     }
 
     private static void open(Config config, AdminArguments arguments, Consumer<MultisiteAgent> command) {
-        NettyReactor reactor = NettyReactor.start("radosgw-admin");
         String name = arguments.parameters().get("standalone");
         if (name != null) {
             Path directory = Path.of(name);
             if (!Files.isDirectory(directory.resolve("blobs"))) {
                 throw new AdminCommandFailed(1, "radosgw-admin: there is no store of a gateway in '" + name + "'");
             }
+            FileStore.requireUnused(directory); // A command that a gateway executes need not start a reactor.
+            NettyReactor reactor = NettyReactor.start("radosgw-admin");
             try (GatewayStore store = FileStore.open(directory, reactor, true)) {
                 runOn(store, reactor, config, command);
             }
         } else {
+            NettyReactor reactor = NettyReactor.start("radosgw-admin");
             RadosEnvironment environment = RadosEnvironment.on(reactor);
             try (Rados rados = RadosInternals.connect(config, environment);
                     GatewayStore store =

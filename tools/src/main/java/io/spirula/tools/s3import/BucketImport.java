@@ -55,8 +55,8 @@ final class BucketImport {
 
     private boolean areRightsChecked;
 
-    /** Creates and configures the bucket, and suspends its lifecycle rules. */
-    BucketImport(ImportContext context, ImportReport report, String sourceBucket, String name) {
+    /** Creates, locks and configures the bucket, and suspends its lifecycle rules. */
+    BucketImport(ImportContext context, ImportReport report, ImportLock lock, String sourceBucket, String name) {
         this.context = context;
         this.report = report;
         this.sourceBucket = sourceBucket;
@@ -66,6 +66,7 @@ final class BucketImport {
                 context.source(), sourceBucket, context.options().prefix(), isVersioned);
         listing.requireAvailable();
         Bucket found = findOrCreate(name);
+        lock.acquire(found, report);
         requireSameSource(found);
         suspendLifecycle(found, true);
         bucket = configurations.applyTo(found);

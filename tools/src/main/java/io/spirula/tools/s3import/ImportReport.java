@@ -61,6 +61,10 @@ final class ImportReport {
         }
     }
 
+    void note(String text) {
+        print("NOTE: ", text);
+    }
+
     boolean hasErrors() {
         return counts.containsKey(Outcome.FAILED);
     }

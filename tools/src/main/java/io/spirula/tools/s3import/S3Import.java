@@ -76,7 +76,7 @@ public final class S3Import implements AutoCloseable {
                 }
                 for (XmlElement bucket : buckets) {
                     String name = bucket.path("Name").text();
-                    complete &= !err.checkError() && importBucket(name, name);
+                    complete &= !out.checkError() && !err.checkError() && importBucket(name, name);
                 }
                 String next = page.path("ContinuationToken").text();
                 token = next.equals(token) ? "" : next;
@@ -93,8 +93,8 @@ public final class S3Import implements AutoCloseable {
         ImportReport report = new ImportReport(name, err);
         ScheduledFuture<?> progress =
                 timer.scheduleWithFixedDelay(report::progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
-        try {
-            BucketImport bucket = new BucketImport(context, report, sourceBucket, name);
+        try (ImportLock lock = new ImportLock()) {
+            BucketImport bucket = new BucketImport(context, report, lock, sourceBucket, name);
             hasBegun = true;
             bucket.run();
         } catch (SourceException | S3Exception | StoreException | CancellationException e) {

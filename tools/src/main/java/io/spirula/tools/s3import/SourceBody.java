@@ -4,9 +4,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.stream.AbstractByteSource;
+import io.spirula.rgw.stream.ByteSource;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.Map;
@@ -16,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** The data of an object or a part as it arrives from the source. Fails unless it has the expected length. */
 final class SourceBody extends AbstractByteSource {
+    /** The size of the pieces for a reader that offers no space. */
     private static final int PIECE_BYTES = 256 << 10;
+    /** The most that the JDK reads from a socket at a time. */
+    private static final int READ_BYTES = 128 << 10;
 
     private final ImportContext context;
     private final ImportReport report;
@@ -37,35 +42,49 @@ final class SourceBody extends AbstractByteSource {
         this.in = in;
         wanted.forEach(algorithm -> running.put(algorithm, algorithm.start()));
         leftBytes = lengthBytes;
-        first = receive();
+        first = receive(ByteBuffer.allocate(Math.clamp(leftBytes, 0, READ_BYTES)));
     }
 
     @Override
     protected CompletableFuture<Bytes> read() {
-        Bytes ready = first;
-        first = Bytes.EMPTY;
-        return ready.isEmpty() && leftBytes > 0
-                ? context.offReactor(this::receive)
-                : CompletableFuture.completedFuture(ready);
+        return readInto(ByteBuffer.allocate(0));
     }
 
-    private Bytes receive() {
-        report.requireRunning();
-        byte[] data = new byte[Math.clamp(leftBytes, 0, PIECE_BYTES)];
+    /** Fills all of the space in one step, because each step changes the thread twice. */
+    @Override
+    protected CompletableFuture<Bytes> readInto(ByteBuffer space) {
+        Bytes ready = first;
+        first = Bytes.EMPTY;
+        if (!ready.isEmpty() || leftBytes <= 0) {
+            return CompletableFuture.completedFuture(ready);
+        }
+        return context.offReactor(() -> receive(
+                space.hasRemaining()
+                        ? space.slice(space.position(), Math.clamp(leftBytes, 0, space.remaining()))
+                        : ByteBuffer.allocate(Math.clamp(leftBytes, 0, PIECE_BYTES))));
+    }
+
+    private Bytes receive(ByteBuffer target) {
+        byte[] data = new byte[Math.min(target.remaining(), READ_BYTES)];
         try {
-            if (in.readNBytes(data, 0, data.length) < data.length) {
-                throw new EOFException("the data ends early");
+            while (target.hasRemaining()) {
+                report.requireRunning();
+                int length = in.read(data, 0, Math.min(data.length, target.remaining()));
+                if (length < 0) {
+                    throw new EOFException("the data ends early");
+                }
+                target.put(data, 0, length);
+                leftBytes -= length;
+                report.received(length);
             }
-            leftBytes -= data.length;
             if (leftBytes == 0 && in.read() >= 0) {
                 throw SourceException.permanent("the source sends more data than it has announced");
             }
         } catch (IOException e) {
             throw SourceException.of(e);
         }
-        Bytes piece = Bytes.wrap(data);
+        Bytes piece = ByteSource.viewOf(target.flip());
         running.values().forEach(checksum -> checksum.update(piece));
-        report.received(data.length);
         return piece;
     }
 

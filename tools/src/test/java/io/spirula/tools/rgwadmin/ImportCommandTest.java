@@ -8,10 +8,13 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.tools.rgwadmin.TestGateway.Reply;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -377,6 +380,48 @@ class ImportCommandTest {
         assertThat(run("--timeout-sec=1"))
                 .startsWith("ERROR: cannot list the buckets")
                 .endsWith("= 1");
+    }
+
+    @Test
+    void aSecondImportOfABucketWaitsForTheFirst() {
+        source.put("/bkt/a", "x");
+        CompletableFuture<Void> copying = new CompletableFuture<>();
+        CompletableFuture<Void> printed = new CompletableFuture<>();
+        ByteArrayOutputStream said = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                super.write(bytes, offset, length);
+                printed.complete(null);
+            }
+        };
+        alter("/bkt/a", reply -> {
+            if (copying.complete(null)) {
+                printed.orTimeout(1, TimeUnit.MINUTES).join();
+            }
+            return reply;
+        });
+        CompletableFuture<String> second = copying.thenApplyAsync(
+                _ -> target.admin("bucket import --uid=anna --url=" + source.url(), said), Thread::startVirtualThread);
+        assertThat(run()).contains("1 copied").endsWith("= 0");
+        assertThat(second.orTimeout(1, TimeUnit.MINUTES).join())
+                .contains("waiting for another import", "1 unchanged")
+                .endsWith("= 0");
+    }
+
+    @Test
+    void noFurtherBucketIsImportedForACommandThatHasEnded() {
+        source.put("/next", "");
+        ByteArrayOutputStream broken = new ByteArrayOutputStream() {
+            @Override
+            public void flush() throws IOException {
+                if (size() > 0) {
+                    throw new IOException("Broken pipe");
+                }
+            }
+        };
+        assertThat(target.admin("bucket import --uid=anna --url=" + source.url(), broken))
+                .endsWith("= 1");
+        assertThat(target.get("/")).contains("bkt").doesNotContain("next");
     }
 
     @Test

@@ -111,13 +111,16 @@ final class TestGateway implements Clock, AutoCloseable {
 
     /** Runs {@code radosgw-admin}. Returns its output, followed by an equals sign and its exit code. */
     String admin(String line) {
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        return admin(line, new ByteArrayOutputStream());
+    }
+
+    String admin(String line, ByteArrayOutputStream said) {
         PrintStream out = new PrintStream(said, true, UTF_8);
         int code = RadosgwAdmin.run(
                 List.of(line.split(" ")),
                 Map.of("CEPH_CONF", "/dev/null", "AWS_ACCESS_KEY_ID", "A", "AWS_SECRET_ACCESS_KEY", "S"),
                 out,
-                out,
+                new PrintStream(said, true, UTF_8),
                 (config, _, command) -> RadosgwAdmin.runOn(store, reactor, config, command));
         return said.toString(UTF_8) + "= " + code;
     }

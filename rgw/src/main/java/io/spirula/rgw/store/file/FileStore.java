@@ -194,6 +194,22 @@ public final class FileStore implements GatewayStore {
         return Files.exists(directory.resolve(BLOBS)) || Files.exists(MetadataDatabase.path(directory));
     }
 
+    /**
+     * Checks that no process has the store in a directory open.
+     *
+     * @throws StoreException.LockedByOtherProcess if one has
+     */
+    public static void requireUnused(Path directory) {
+        Path file = directory.resolve(LOCK);
+        if (Files.isWritable(file)) {
+            try (FileChannel lock = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                acquire(lock, directory);
+            } catch (IOException e) {
+                throw new StoreException("cannot lock '" + file + "': " + e.getMessage(), e);
+            }
+        }
+    }
+
     /** Locks the directory. RocksDB's own lock would not cover the repairs, during which RocksDB is closed. */
     private static void acquire(FileChannel lock, Path directory) throws IOException {
         String used =
