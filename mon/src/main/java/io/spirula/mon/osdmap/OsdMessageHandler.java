@@ -108,9 +108,9 @@ public final class OsdMessageHandler {
         if (!osdmap.isUpInstance(session, osd)) {
             return;
         }
-        if (osdmap.pendingMap().osd(osd).info().upThru() < m.want()) {
+        if (osdmap.pendingUpThru(osd) < m.want()) {
             int epoch = Math.max((int) m.version(), m.want());
-            osdmap.change(inc -> inc.putUpThru(osd, Math.min(epoch, osdmap.map().epoch() + 1)));
+            osdmap.setUpThru(osd, Math.min(epoch, osdmap.map().epoch() + 1));
             proposals.requestAwaited();
             proposals.whenCommitted(() -> osdmap.sendNewerMaps(session, (int) m.version()));
         } else {
@@ -129,7 +129,7 @@ public final class OsdMessageHandler {
         if (!osdmap.isUpInstance(session, osd)) {
             return;
         }
-        OsdMap pending = osdmap.pendingMap();
+        OsdMap pending = osdmap.pendingMapForPeering();
         boolean changed = false;
         for (Map.Entry<PgId, List<Integer>> e : m.pgTemp().entrySet()) {
             PgId pg = e.getKey();
@@ -137,7 +137,7 @@ public final class OsdMessageHandler {
                     && PoolLookup.containsPg(osdmap.map(), pg)
                     && e.getValue().stream().allMatch(o -> o == UpActing.NONE || pending.exists(o))
                     && (m.forced() || isPgTempChange(osd, pg, e.getValue()))) {
-                osdmap.change(inc -> inc.putPgTemp(pg, e.getValue()));
+                osdmap.setPgTemp(pg, e.getValue());
                 if (pending.primaryTemp().containsKey(pg)) {
                     osdmap.change(inc -> inc.putPrimaryTemp(pg, -1));
                 }
@@ -146,8 +146,7 @@ public final class OsdMessageHandler {
         }
         if (changed) {
             // As in Ceph, the request proves that the OSD was alive, so its up_thru is raised, too.
-            osdmap.change(inc -> inc.putUpThru(
-                    osd, Math.max(m.epoch(), pending.osd(osd).info().upThru())));
+            osdmap.setUpThru(osd, Math.max(m.epoch(), osdmap.pendingUpThru(osd)));
             proposals.requestAwaited();
             proposals.whenCommitted(() -> osdmap.sendNewerMaps(session, m.epoch()));
         } else {

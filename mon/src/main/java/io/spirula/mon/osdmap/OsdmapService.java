@@ -78,6 +78,10 @@ public final class OsdmapService extends PaxosService {
     private OsdMapIncremental.Builder pending;
     private boolean isPreviewing;
     private @Nullable OsdMap pendingMap;
+
+    /** Whether {@link #pendingMap} lacks changes of pg_temp or up_thru. */
+    private boolean lacksPeeringChanges;
+
     /**
      * The PGs in {@link #creating} that OSDs have since reported as created. They are collected here and counted in
      * {@link #leftByPool}, so that a report does not have to copy the whole immutable set.
@@ -155,8 +159,20 @@ public final class OsdmapService extends PaxosService {
 
     /** Returns the OSD map with the pending changes. */
     public OsdMap pendingMap() {
+        if (lacksPeeringChanges) {
+            pendingMap = null;
+        }
+        return pendingMapForPeering();
+    }
+
+    /**
+     * Returns the pending map, but possibly with an older pg_temp and up_thru. All OSDs ask for these at once when a
+     * rack is lost, and a new map for each request would take quadratic time.
+     */
+    OsdMap pendingMapForPeering() {
         OsdMap m = pendingMap;
         if (m == null) {
+            lacksPeeringChanges = false;
             m = isDirty() || isPreviewing ? map.apply(pending.build()) : map;
             pendingMap = m;
         }
@@ -191,6 +207,22 @@ public final class OsdmapService extends PaxosService {
         }
         change.accept(pending);
         pendingMap = null;
+    }
+
+    void setPgTemp(PgId pg, List<Integer> acting) {
+        propose();
+        pending.putPgTemp(pg, acting);
+        lacksPeeringChanges = true;
+    }
+
+    void setUpThru(int osd, int epoch) {
+        propose();
+        pending.putUpThru(osd, epoch);
+        lacksPeeringChanges = true;
+    }
+
+    int pendingUpThru(int osd) {
+        return pending.upThru(osd, pendingMapForPeering().osd(osd).info().upThru());
     }
 
     /** Puts a changed pool into the next map, whose epoch becomes the pool's last change. */
@@ -480,7 +512,7 @@ public final class OsdmapService extends PaxosService {
      * this OSD id.
      */
     boolean isUpInstance(MonSession session, int osd) {
-        OsdMap pendingNow = pendingMap();
+        OsdMap pendingNow = pendingMapForPeering();
         return pendingNow.isUp(osd) && pendingNow.osd(osd).client().equals(session.addrs());
     }
 

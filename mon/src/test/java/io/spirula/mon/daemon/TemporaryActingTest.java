@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.osd.OsdPgTemp;
 import io.spirula.common.types.PgId;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +54,27 @@ class TemporaryActingTest {
     private void ask(int member, List<Integer> acting) {
         send(member, wish(acting, false));
         mon.reactor.settle();
+    }
+
+    @Test
+    void aRequestCostsNoMoreWhileManyOthersArePending() {
+        mon.command(
+                "{\"prefix\":\"config set\",\"who\":\"global\",\"name\":\"mon_max_pg_per_osd\",\"value\":\"9999\"}");
+        mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"large\",\"pg_num\":2048}");
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Map<PgId, List<Integer>> many = new TreeMap<>();
+        IntStream.range(0, 2000).forEach(seed -> many.put(new PgId(PG.pool() + 1, seed), ledBy(1)));
+        send(0, new OsdPgTemp(map().epoch(), map().epoch(), many, true));
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < 20; i++) {
+            send(i % 3, wish(ledBy(2), true));
+        }
+        long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertThat(mon.daemon.osdmap().pendingMap().pgTemp()).hasSize(2001);
+        assertThat(bytes / 20).as("less than one copy of the pending entries").isLessThan(2000 * 16);
+        mon.reactor.settle();
+        assertThat(map().pgTemp()).containsAllEntriesOf(many).containsEntry(PG, ledBy(2));
     }
 
     @Test

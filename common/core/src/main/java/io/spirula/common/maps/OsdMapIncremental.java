@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The difference between the OSD maps of two successive epochs. Immutable. Ceph: OSDMap::Incremental. */
@@ -83,12 +84,27 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
     public static final class Builder {
         private final OsdMapIncremental inc;
 
+        // A lost rack causes so many of these entries that only build() may copy their maps.
+        private final TreeMap<PgId, List<Integer>> addedPgTemp = new TreeMap<>();
+        private final TreeMap<Integer, Integer> addedUpThru = new TreeMap<>();
+
         private Builder(OsdMapIncremental inc) {
             this.inc = inc;
         }
 
         public OsdMapIncremental build() {
+            inc.newPgTemp =
+                    SortedCollections.changed(inc.newPgTemp, !addedPgTemp.isEmpty(), m -> m.putAll(addedPgTemp));
+            inc.newUpThru =
+                    SortedCollections.changed(inc.newUpThru, !addedUpThru.isEmpty(), m -> m.putAll(addedUpThru));
+            addedPgTemp.clear();
+            addedUpThru.clear();
             return inc.copy();
+        }
+
+        /** Returns the up_thru epoch that this builder sets for an OSD, or {@code otherwise} if it sets none. */
+        public int upThru(int osd, int otherwise) {
+            return addedUpThru.getOrDefault(osd, inc.newUpThru.getOrDefault(osd, otherwise));
         }
 
         public Builder putPool(long id, PgPool pool) {
@@ -140,7 +156,7 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
 
         /** Sets the temporary acting set of a placement group. An empty list removes it. */
         public Builder putPgTemp(PgId pg, List<Integer> acting) {
-            inc.newPgTemp = with(inc.newPgTemp, pg, List.copyOf(acting));
+            addedPgTemp.put(pg, List.copyOf(acting));
             return this;
         }
 
@@ -202,7 +218,7 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
         }
 
         public Builder putUpThru(int osd, int epoch) {
-            inc.newUpThru = with(inc.newUpThru, osd, epoch);
+            addedUpThru.put(osd, epoch);
             return this;
         }
 
