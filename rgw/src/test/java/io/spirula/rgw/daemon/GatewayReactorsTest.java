@@ -29,6 +29,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,8 +125,13 @@ class GatewayReactorsTest {
     @Test
     void aReactorThatIsBlockedDelaysOnlyItsOwnConnections() {
         CompletableFuture<Boolean> end = new CompletableFuture<>();
-        reactors.getLast().execute(end::join);
+        CompletableFuture<Boolean> began = new CompletableFuture<>();
+        reactors.getLast().execute(() -> {
+            began.complete(true);
+            end.join();
+        });
         try {
+            assertThat(began).succeedsWithin(Duration.ofMinutes(1));
             var blocked = send(0, "HEAD", "/bucket/none", NO_BODY);
             assertThat(status(1, "HEAD", "/bucket/none")).isEqualTo(404);
             assertThat(status(2, "HEAD", "/bucket/none")).isEqualTo(404);
