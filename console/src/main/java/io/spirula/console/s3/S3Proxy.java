@@ -7,24 +7,29 @@ import io.spirula.common.command.Json;
 import io.spirula.common.env.Clock;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
 
 /**
  * Serves the {@link ProxyRoute}s for logged-in users. The data of objects is streamed in both directions, so a transfer
  * of any size holds a few hundred KiB. Any thread may use the proxy.
  */
 public final class S3Proxy implements AutoCloseable {
-    private static final Pattern DELETED_KEY = Pattern.compile("<Key>([^<]{1,1024})");
+
     private static final int AUDITED_CHARS_MAX = 3500;
 
     private final Clock clock;
@@ -104,11 +109,21 @@ public final class S3Proxy implements AutoCloseable {
         if (!forwarded.parameters().containsKey("delete")) {
             return "";
         }
-        List<String> keys = DELETED_KEY
-                .matcher(new String(request.body(), StandardCharsets.UTF_8))
-                .results()
-                .map(key -> GatewayRequest.encode(key.group(1)).replace("%2F", "/"))
-                .toList();
+        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        List<String> keys = new ArrayList<>();
+        try {
+            XMLStreamReader xml =
+                    factory.createXMLStreamReader(new StringReader(new String(request.body(), StandardCharsets.UTF_8)));
+            while (xml.hasNext()) {
+                if (xml.next() == XMLStreamConstants.START_ELEMENT
+                        && xml.getLocalName().equals("Key")) {
+                    keys.add(GatewayRequest.encode(xml.getElementText()).replace("%2F", "/"));
+                }
+            }
+        } catch (XMLStreamException e) {
+            return " of unreadable XML after the keys " + keys;
+        }
         return " of " + keys.size() + " keys " + keys;
     }
 

@@ -50,8 +50,10 @@ const edit = async ({ Arn, PolicyName }) => formDialog({
   wide: true,
   fields: [policyField(await managedDocument(Arn))],
   async run({ policy }) {
-    await prune(Arn, VERSIONS_MAX - 1);
-    await iam('CreatePolicyVersion', { PolicyArn: Arn, PolicyDocument: policy, SetAsDefault: true });
+    const save = () => iam('CreatePolicyVersion', { PolicyArn: Arn, PolicyDocument: policy, SetAsDefault: true });
+    // The gateway counts the versions last, so a refused text costs no old version.
+    const lacksRoom = error => error.code === 'LimitExceeded' && error.message.includes('versions');
+    await save().catch(error => (lacksRoom(error) ? prune(Arn, VERSIONS_MAX - 1).then(save) : Promise.reject(error)));
   },
   done: 'Saved the policy.',
 });

@@ -281,12 +281,23 @@ class ObjectConsoleTest {
         user.assertNoProblems(404);
     }
 
+    /** Gives a policy as many versions as IAM allows, so that an edit has to remove one. */
+    private static void fillWithVersions(String policy) {
+        String document = """
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Action": "s3:*", "Resource": "*"}]}""";
+        String form = "PolicyArn=arn:aws:iam:::policy/" + policy + "&PolicyDocument=" + ConsoleClient.encode(document);
+        for (int version = 2; version <= 5; version++) {
+            ok(root.send("POST", "api/rgw/iam?action=CreatePolicyVersion", form));
+        }
+    }
+
     @Test
     void aManagedPolicyLetsAUserWorkInOnePrefix() throws IOException {
         root.createUser("bob");
         ok(root.s3("PUT", "homes", "", "", ""));
         user.open("/s3-policies");
         form("Create policy", "Create", "Name", "home");
+        fillWithVersions("home");
         form("Edit home", "Save", "Policy", """
         {"Version": "2012-10-17", "Statement": [
           {"Effect": "Deny", "Action": "s3:ListAllMyBuckets", "Resource": "*"},

@@ -59,7 +59,12 @@ class RgwProxyTest {
                             .statusCode())
                     .isEqualTo(403);
             checkReadOnly(admin.logIn(ManagedCluster.READER, ManagedCluster.PASSWORD));
-            ok(admin.s3("POST", "files", "", "delete", "<Delete><Object><Key>gone</Key></Object></Delete>"));
+            ok(admin.s3(
+                    "POST",
+                    "files",
+                    "",
+                    "delete",
+                    "<Delete><Object><Key>g&#111;<![CDATA[ne]]></Key></Object></Delete>"));
             assertThat(awaitAudit(cluster, "POST /files?delete of 1 keys [gone]: status 200"))
                     .contains(
                             "from='127.0.0.1' user='admin': dashboard rgw PUT /files/a%0Ab: status 200",
