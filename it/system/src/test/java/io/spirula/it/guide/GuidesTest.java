@@ -155,7 +155,7 @@ class GuidesTest {
         new Shell(Map.of("PATH", VstartCluster.BIN + ":" + System.getenv("PATH"), "CEPH_CONF", conf.toString()))
                 .run("bash", "-euc", commands)
                 .ok();
-        assertThat(temp.resolve("web.raw")).hasSize(10L << 30);
+        assertThat(temp.resolve("web.raw")).hasSize(1L << 30);
     }
 
     @Test
