@@ -91,7 +91,7 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
                     if (wait.isOver(state)) {
                         return state.complaints();
                     }
-                    Thread.sleep(PAUSE_MILLIS);
+                    Thread.sleep(wait.pauseMillis());
                 }
             } catch (RadosException e) {
                 wait.missing = List.of("no monitor answers: " + e.getMessage());
@@ -117,6 +117,12 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
         StartupWait(List<DaemonProcess> chosen) {
             names = chosen.stream().map(DaemonProcess::name).toList();
             whole = chosen.size() == daemons.size();
+        }
+
+        /** Returns a tenth of the time so far, because frequent queries delay a start that is slow already. */
+        long pauseMillis() {
+            return Math.clamp(
+                    TIMEOUT.minusNanos(deadline - System.nanoTime()).toMillis() / 10, PAUSE_MILLIS, 10 * PAUSE_MILLIS);
         }
 
         boolean hasTime() {
