@@ -12,6 +12,8 @@
 
   <properties>
     <module.name>io.spirula.crush</module.name>
+    <!-- The other modules wait for these tests, so a second core is free. -->
+    <forkCount>2</forkCount>
     <maven.compiler.release>21</maven.compiler.release>
     <test.jvm.extra>-XX:TieredStopAtLevel=4</test.jvm.extra>
   </properties>

@@ -12,6 +12,8 @@
 
   <properties>
     <module.name>io.spirula.mon</module.name>
+    <!-- The other modules wait for these tests, so a second core is free. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -13,6 +13,8 @@
 
   <properties>
     <module.name>io.spirula.common</module.name>
+    <!-- The other modules wait for these tests, so a second core is free. -->
+    <forkCount>2</forkCount>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

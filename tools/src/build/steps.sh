@@ -69,7 +69,7 @@ start_job() {
 await_job() {
   local began=$SECONDS shown=$SECONDS code=0
   while kill -0 "$job" 2> /dev/null; do
-    sleep 0.2 || true
+    if [ $((SECONDS - began)) -lt 60 ]; then sleep 0.2; else sleep 1; fi || true
     if [ $((SECONDS - shown)) -ge "${progress_seconds:-5}" ]; then
       shown=$SECONDS
       printf '  %4d s  %s\n' $((SECONDS - began)) "$("$1" 2> /dev/null)"

@@ -144,9 +144,11 @@ find_toolchain() {
 
 # Prints what Maven is doing, from its log.
 maven_progress() {
-  sed -n -e 's|.*Download[a-z]* from .*/\([^ /]*\).jar.*|downloading \1|p' \
-    -e 's|.*Download[a-z]* from .*/\([^ /]*\).pom.*|downloading \1|p' \
-    -e 's/.*--- .*[cC]ompile .*@ spirula-\([a-z]*\) ---.*/compiling \1/p' \
-    -e 's/.*--- .*(distribution).*/assembling the distribution/p' \
-    -e 's/^\[INFO\] Running io\.spirula\./running /p' "$log" | tail -n 1 | grep . || echo 'starting Maven'
+  # The tests' output has megabytes, which sed would need a second for.
+  LC_ALL=C grep -aE '^(.INFO. )?(Download|--- |Running )' "$log" | tail -n 50 |
+    sed -n -e 's|.*Download[a-z]* from .*/\([^ /]*\).jar.*|downloading \1|p' \
+      -e 's|.*Download[a-z]* from .*/\([^ /]*\).pom.*|downloading \1|p' \
+      -e 's/.*--- .*[cC]ompile .*@ spirula-\([a-z]*\) ---.*/compiling \1/p' \
+      -e 's/.*--- .*(distribution).*/assembling the distribution/p' \
+      -e 's/^\[INFO\] Running io\.spirula\./running /p' | tail -n 1 | grep . || echo 'starting Maven'
 }

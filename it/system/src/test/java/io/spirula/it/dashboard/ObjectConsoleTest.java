@@ -3,6 +3,7 @@ package io.spirula.it.dashboard;
 import static io.spirula.rgw.console.ConsoleClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.tier.SystemTier;
 import io.spirula.rgw.console.ConsoleClient;
 import io.spirula.rgw.console.ConsoleGateway;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operates the S3 pages of a gateway's console in Chromium, by keyboard, and checks the results through the APIs. */
+@SystemTier
 class ObjectConsoleTest {
     private static final String FILES = "input[type=file][multiple]";
     private static final String CONFIRMATION = "Type the name to confirm";

@@ -26,6 +26,7 @@ class DeploymentTest {
      */
     private static final String LOAD = """
         cp -a /usr/lib/spirula /tmp/client
+            export SPIRULA_JAVA_OPTS=-XX:TieredStopAtLevel=1
         bench() { /tmp/client/bin/rados -p data "$@"; }
         while bench bench 8 write -b 4096 -t 2 --no-cleanup && bench bench 600 seq -t 8 && bench cleanup; do
           [ -e /tmp/stop ] && touch /tmp/stopped && break
@@ -69,6 +70,11 @@ class DeploymentTest {
     private static void create(HostLab lab) {
         long start = System.nanoTime();
         lab.start(HOSTS);
+        // The optimizing compiler would take 40 % of the daemons' time. The third host keeps the package's settings.
+        for (int host = 1; host <= 2; host++) {
+            lab.run(host, "echo SPIRULA_JAVA_OPTS=-XX:TieredStopAtLevel=1 >> /etc/default/ceph")
+                    .ok();
+        }
         lab.run(1, "spirula bootstrap 10.99.0.1").ok();
         for (int host = 2; host <= HOSTS; host++) {
             lab.run(1, "spirula add-host 10.99.0." + host).ok();

@@ -2,7 +2,11 @@ package io.spirula.it.interop;
 
 import io.spirula.testing.FreePorts;
 import io.spirula.tools.vstart.DirectoryTreeDeleter;
+import io.spirula.tools.vstart.Vstart;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,11 +69,23 @@ public final class VstartCluster implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(BIN.resolve("vstart").toString()));
         command.addAll(List.of(words));
         command.addAll(List.of("--dir", directory.toString()));
+        if (words[0].equals("stop")) {
+            return inThisJvm(command).ok();
+        }
         String options = "--osd_class=ssd --ms_bind_port_min=%d --ms_bind_port_max=%d"
                 .formatted(firstDaemonPort, firstDaemonPort + DAEMON_PORTS - 1);
         return new Shell(Map.of("CEPH_ARGS", (options + " " + daemonOptions).strip()))
                 .run(command)
                 .ok();
+    }
+
+    /** Runs a command line of vstart that starts no daemon, without the cost of another JVM. */
+    private static Shell.Result inThisJvm(List<String> command) {
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        PrintStream output = new PrintStream(said, true, StandardCharsets.UTF_8);
+        String[] arguments = command.stream().skip(1).toArray(String[]::new);
+        int code = Vstart.run(arguments, Map.of(), BIN.resolve(".."), output, output);
+        return new Shell.Result(command, code, said.toString(StandardCharsets.UTF_8), "");
     }
 
     public Path directory() {
@@ -104,7 +120,7 @@ public final class VstartCluster implements AutoCloseable {
     @Override
     public void close() {
         if (Files.exists(directory.resolve("ceph.conf"))) {
-            new Shell(Map.of()).run(BIN.resolve("vstart").toString(), "destroy", "--dir", directory.toString());
+            inThisJvm(List.of("vstart", "destroy", "--dir", directory.toString()));
         }
         try {
             if (!Files.exists(directory.resolve("ceph.conf"))) {

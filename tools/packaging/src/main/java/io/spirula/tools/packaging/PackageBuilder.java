@@ -26,7 +26,7 @@ record PackageBuilder(Path home, Path extra, String version) {
         run(
                 "tar",
                 "--create",
-                "--gzip",
+                "--use-compress-program=gzip " + (TrainingLength.IS_BRIEF ? "-1" : "-6"), // Tests do not mind the size.
                 "--sort=name",
                 "--owner=root:0",
                 "--group=root:0",
