@@ -332,7 +332,8 @@ class ObjectConsoleTest {
         user.open("/s3-policies");
         form("Delete home", "Delete", CONFIRMATION, "home");
         user.awaitNoText("home");
-        user.assertNoProblems(401, 403); // A request may be in flight at the logout.
+        // A request may be in flight at the logout, and the edit first meets the limit of versions.
+        user.assertNoProblems(401, 403, 409);
     }
 
     @Test
