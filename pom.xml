@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.spirula</groupId>
   <artifactId>spirula</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Spirula</name>
   <description>A Ceph cluster written in Java.</description>

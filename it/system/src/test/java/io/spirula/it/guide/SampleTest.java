@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Builds the sample projects as their users do: with Maven and Spirula's artifacts in a local repository. */
 class SampleTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    private static final String VERSION = "0.1.0-SNAPSHOT";
+    private static final String VERSION = "0.1.0";
 
     @TempDir
     Path temp;
