@@ -21,6 +21,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -292,7 +293,30 @@ public final class CephCommand {
         if (options.verbose) {
             err.println("Submitting command: " + arguments);
         }
-        return link.send(target, arguments, input());
+        Bytes input = input();
+        requireWritableOutput();
+        return link.send(target, arguments, input);
+    }
+
+    /** Fails before a command runs whose output, such as a rotated key, would be lost. */
+    private void requireWritableOutput() {
+        String file = options.outputFile;
+        if (file == null || file.equals("-")) {
+            return;
+        }
+        Path path = Path.of(file);
+        // A writable file is not opened twice, because that would end the reader of a named pipe.
+        if (!Files.isWritable(path) || Files.isDirectory(path)) {
+            writeOutput(file, Bytes.EMPTY, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
+    }
+
+    private static void writeOutput(String file, Bytes output, StandardOpenOption... mode) {
+        try {
+            Files.write(Path.of(file), output.toReadOnlyArray(), mode);
+        } catch (IOException e) {
+            throw new CommandFailed("Can't open output file " + file + ": " + reason(e, file));
+        }
     }
 
     private Bytes input() throws IOException {
@@ -354,11 +378,13 @@ public final class CephCommand {
         Bytes output = result.output();
         String file = options.outputFile;
         if (file != null && !file.equals("-")) {
-            try {
-                Files.write(Path.of(file), output.toReadOnlyArray());
-            } catch (IOException e) {
-                throw new CommandFailed("Can't open output file " + file + ": " + reason(e, file));
-            }
+            // A failure must not empty the file, which may be a keyring or the last backup.
+            boolean keepsFile = result.code() < 0 && output.isEmpty();
+            writeOutput(
+                    file,
+                    output,
+                    StandardOpenOption.CREATE,
+                    keepsFile ? StandardOpenOption.APPEND : StandardOpenOption.TRUNCATE_EXISTING);
         } else {
             if (options.format != null && options.format.startsWith("json")) {
                 out.println(); // Upstream Ceph prints an empty line here, which some programs expect.
