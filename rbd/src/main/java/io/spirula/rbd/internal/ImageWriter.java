@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * must run alone. Ceph: librbd's io/ObjectRequest.cc, io/CopyupRequest.cc and operation/TrimRequest.cc.
  */
 final class ImageWriter {
+    private static final Bytes ZEROS = Bytes.zeros(4096);
+
     final ImageView view;
 
     private final ImageLayout layout;
@@ -191,10 +193,7 @@ final class ImageWriter {
     private CompletableFuture<Void> copyUp(long object) {
         return view.readParent(view.inherited(new ObjectExtent(object, 0, layout.objectSize())))
                 .thenCompose(data -> {
-                    int end = data.size();
-                    while (end > 0 && data.get(end - 1) == 0) {
-                        end--;
-                    }
+                    int end = endOfData(data);
                     if (end == 0) {
                         return CompletableFuture.allOf();
                     }
@@ -204,6 +203,19 @@ final class ImageWriter {
                     return markEverywhere(object)
                             .thenCompose(marked -> unanswered.send(io, view.objectName(object), operation));
                 });
+    }
+
+    /** Returns the length without the zeros at the end. Most objects of a sparse parent have nothing else. */
+    private static int endOfData(Bytes data) {
+        int end = data.size();
+        while (end >= ZEROS.size()
+                && data.slice(end - ZEROS.size(), ZEROS.size()).startsWith(ZEROS)) {
+            end -= ZEROS.size();
+        }
+        while (end > 0 && data.get(end - 1) == 0) {
+            end--;
+        }
+        return end;
     }
 
     /** Marks an object as new in the oldest object map, and as unchanged in all later ones that lack it. */
