@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project child.project.url.inherit.append.path="false" xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.spirula</groupId>
   <artifactId>spirula</artifactId>
@@ -7,8 +7,7 @@
   <packaging>pom</packaging>
   <name>Spirula</name>
   <description>A Ceph cluster written in Java.</description>
-  <!-- The project has no public address yet. Set the addresses here and in scm before a release; see CONTRIBUTING.md. -->
-  <url>https://spirula.example</url>
+  <!-- The published poms get url and scm from tools/release/addresses.properties. -->
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -18,10 +17,6 @@
   <developers>
     <developer><name>Spirula maintainers</name></developer>
   </developers>
-  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
-    <connection>scm:git:https://spirula.example/spirula.git</connection>
-    <url>https://spirula.example/spirula.git</url>
-  </scm>
 
   <modules>
     <module>bom</module>
@@ -44,12 +39,14 @@
     <module>tools/packaging</module>
     <module>testing/containers</module>
     <module>it/simulator</module>
+    <module>tools/release</module>
     <module>it/system</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- The date of the release. A fixed time makes the jars reproducible. -->
+    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
     <!-- Libraries that applications embed (crush, common, librados) override this with 21. -->
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.fork>true</maven.compiler.fork>
@@ -93,7 +90,6 @@
     <test.jvm.extra>-XX:TieredStopAtLevel=1</test.jvm.extra>
     <!-- The profile coverage sets this option. -->
     <coverage.agent/>
-    <javadoc.packages>${module.name}</javadoc.packages>
   </properties>
 
   <dependencyManagement>
@@ -154,7 +150,6 @@
           <configuration><archive><manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries></archive></configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
@@ -207,6 +202,26 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>license</id>
+            <phase>process-resources</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${maven.multiModuleProjectDirectory}</directory>
+                  <includes><include>LICENSE</include><include>NOTICE</include></includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -323,7 +338,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The build of ./quickstart, with -Dfast: only the code that runs, compiled in Maven's own JVM. -->
+      <!-- The build of ./quickstart and ./release, with -Dfast: only the code that runs, compiled in Maven's own JVM. -->
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -332,38 +347,6 @@
       <build>
         <!-- Otherwise the next 'mvn verify' would find the classes up to date, and would not check them. -->
         <directory>${project.basedir}/target/quick</directory>
-      </build>
-    </profile>
-    <profile>
-      <!-- Jars with sources and Javadoc, as Maven Central wants them: mvn -Prelease -DskipTests verify -->
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
-            <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <executions><execution><goals><goal>jar</goal></goals></execution></executions>
-            <configuration>
-              <doclint>all,-missing</doclint>
-              <!-- The same bytes on each day. -->
-              <notimestamp>true</notimestamp>
-              <bottom>Apache License 2.0</bottom>
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <detectJavaApiLink>false</detectJavaApiLink>
-              <!-- Without it, an Automatic-Module-Name makes the plugin look for a module's sources. -->
-              <legacyMode>true</legacyMode>
-              <!-- Javadoc refuses packages that have only a package-info.java, unless it looks for packages itself. -->
-              <additionalOptions><option>-sourcepath '${project.basedir}/src/main/java'</option></additionalOptions>
-              <subpackages>${javadoc.packages}</subpackages>
-            </configuration>
-          </plugin>
-        </plugins>
       </build>
     </profile>
     <profile>

@@ -8,7 +8,6 @@
   <packaging>pom</packaging>
   <name>Spirula BOM</name>
   <description>The versions of Spirula's artifacts, to import in dependencyManagement.</description>
-  <url>https://spirula.example</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -18,10 +17,6 @@
   <developers>
     <developer><name>Spirula maintainers</name></developer>
   </developers>
-  <scm>
-    <connection>scm:git:https://spirula.example/spirula.git</connection>
-    <url>https://spirula.example/spirula.git</url>
-  </scm>
 
   <dependencyManagement>
     <dependencies>

@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.spirula.erasure</module.name>
+    <javadoc.sources>erasure/*</javadoc.sources>
     <!-- The fast kernels use this module where it is present. -->
     <vector.module>jdk.incubator.vector</vector.module>
     <test.jvm.extra>--add-modules ${vector.module}</test.jvm.extra>
@@ -27,15 +28,6 @@
             <arg>--add-modules</arg>
             <arg>${vector.module}</arg>
           </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <!-- Javadoc refuses a release together with an incubator module. -->
-          <release combine.self="override"/>
-          <additionalOptions combine.children="append"><option>--add-modules ${vector.module}</option></additionalOptions>
         </configuration>
       </plugin>
     </plugins>

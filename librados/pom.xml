@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.spirula.librados</module.name>
+    <javadoc.sources>librados/* librados/striper/*</javadoc.sources>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.spirula.mds</module.name>
+    <javadoc.sources>mds/hook/*</javadoc.sources>
   </properties>
 
   <dependencies>

@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.spirula.osd</module.name>
+    <javadoc.sources>osd/cls/* osd/hook/*</javadoc.sources>
   </properties>
 
   <dependencies>

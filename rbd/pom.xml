@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.spirula.rbd</module.name>
+    <javadoc.sources>rbd/*</javadoc.sources>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.spirula.testing</module.name>
+    <javadoc.sources>testing/*</javadoc.sources>
     <!-- The other modules wait for these tests, so a second core is free. -->
     <forkCount>2</forkCount>
   </properties>

@@ -13,6 +13,12 @@
 
   <properties>
     <module.name>io.spirula.common</module.name>
+    <javadoc.sources>
+      common/encoding/{Bytes,Codec,Decoder,Encoder} common/env/{Clock,Reactor} common/event/ObjectEvent
+      common/maps/pool/{PoolSnap,SnapContext} common/msgr/netty/NettyReactor
+      common/pg/{ListSnapsResponse,ListWatchersResponse,LockInfo,LockType,NotifyReplies}
+      common/types/{EVersion,EntityAddr,EntityId,EntityType,Errno,PgId,Uuid}
+    </javadoc.sources>
     <!-- The other modules wait for these tests, so a second core is free. -->
     <forkCount>2</forkCount>
     <maven.compiler.release>21</maven.compiler.release>

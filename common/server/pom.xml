@@ -13,7 +13,6 @@
 
   <properties>
     <module.name>io.spirula.common.server</module.name>
-    <javadoc.packages>io.spirula.common</javadoc.packages>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

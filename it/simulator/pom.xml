@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>io.spirula.simulator</module.name>
+    <javadoc.sources>simulator/*</javadoc.sources>
     <!-- The simulations need the optimizing compiler. It inlines as little as in the daemons, see launch.sh. -->
     <test.jvm.extra>-XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
   </properties>

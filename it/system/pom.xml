@@ -129,6 +129,10 @@
       <!-- Adds the tests with @SystemTier: mvn -Psystem verify -->
       <id>system</id>
       <dependencies>
+        <!-- Maven must build the release before the tests that install it. -->
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-release</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
         <!-- The broker that KafkaBrokerTest starts. -->
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><scope>test</scope></dependency>
       </dependencies>

@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>io.spirula.librados.admin</module.name>
+    <javadoc.sources>librados/admin/*</javadoc.sources>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>io.spirula.librados.micrometer</module.name>
+    <javadoc.sources>librados/micrometer/*</javadoc.sources>
     <maven.compiler.release>21</maven.compiler.release>
   </properties>
 

@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>io.spirula.testing.containers</module.name>
+    <javadoc.sources>testing/containers/*</javadoc.sources>
   </properties>
 
   <dependencies>

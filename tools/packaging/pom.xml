@@ -9,7 +9,7 @@
   </parent>
   <artifactId>spirula-packaging</artifactId>
   <name>Spirula packaging</name>
-  <description>Builds the distribution, its AOT caches and its packages in tools/target. This module is not shipped.</description>
+  <description>Builds the distribution and its AOT caches in tools/target, and has the code of tools/release. This module is not shipped.</description>
 
   <properties>
     <module.name>io.spirula.tools.packaging</module.name>
@@ -17,8 +17,8 @@
     <!-- Training the AOT caches starts a cluster and takes minutes, so only the profiles below ask for it. -->
     <spirula.aot>false</spirula.aot>
     <spirula.aot.brief>false</spirula.aot.brief>
-    <!-- -Dspirula.packages=true also makes the tarball and the Debian package, with a Java runtime inside. -->
-    <spirula.packages>false</spirula.packages>
+    <!-- Whether the distribution has its own Java runtime. -->
+    <spirula.runtime>false</spirula.runtime>
   </properties>
 
   <dependencies>
@@ -46,16 +46,14 @@
                   <classpathScope>runtime</classpathScope>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-XX:+UseSerialGC</argument>
                     <argument>-Dspirula.aot=${spirula.aot}</argument>
                     <argument>-Dspirula.aot.brief=${spirula.aot.brief}</argument>
-                    <argument>-Dspirula.packages=${spirula.packages}</argument>
-                    <argument>-Dspirula.version=${project.version}</argument>
+                    <argument>-Dspirula.runtime=${spirula.runtime}</argument>
                     <argument>-cp</argument>
                     <classpath/>
                     <argument>io.spirula.tools.packaging.Distribution</argument>
-                    <argument>${project.basedir}/../target/spirula</argument>
-                    <argument>${project.basedir}/src/main/dist</argument>
-                    <argument>${project.basedir}/../../docs</argument>
+                    <argument>${project.basedir}/../..</argument>
                   </arguments>
                 </configuration>
               </execution>
@@ -70,9 +68,12 @@
       <properties><spirula.aot>true</spirula.aot></properties>
     </profile>
     <profile>
-      <id>packages</id>
-      <activation><property><name>spirula.packages</name><value>true</value></property></activation>
-      <properties><spirula.aot>true</spirula.aot></properties>
+      <!-- The profile of ./release. -->
+      <id>release</id>
+      <properties>
+        <spirula.aot>true</spirula.aot>
+        <spirula.runtime>true</spirula.runtime>
+      </properties>
     </profile>
     <profile>
       <!-- The system tests run the distribution and install the packages. -->
@@ -80,7 +81,7 @@
       <properties>
         <spirula.aot>true</spirula.aot>
         <spirula.aot.brief>true</spirula.aot.brief>
-        <spirula.packages>true</spirula.packages>
+        <spirula.runtime>true</spirula.runtime>
       </properties>
     </profile>
   </profiles>

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Runs long commands with a progress report, and reduces their failures to one line. ./quickstart, ./run-tests and
-# ./mvnw source this file after they have set the variable root to the checkout.
+# Runs long commands with a progress report, and reduces their failures to one line. ./quickstart, ./run-tests,
+# ./release and ./mvnw source this file after they have set the variable root to the checkout.
 
 state=${root:?}/.toolchain
 job=
@@ -35,7 +35,7 @@ lock_checkout() {
   { mkdir -p "$state" && : >> "$state/lock"; } 2> /dev/null || fail "cannot write to $state: use a checkout that you own"
   exec 9>> "$state/lock"
   if command -v flock > /dev/null && ! flock -n 9; then
-    fail "./quickstart, ./run-tests or ./mvnw is running in this checkout: wait for it to end"
+    fail "./quickstart, ./run-tests, ./release or ./mvnw is running in this checkout: wait for it to end"
   fi
 }
 

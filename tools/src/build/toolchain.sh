@@ -150,5 +150,12 @@ maven_progress() {
       -e 's|.*Download[a-z]* from .*/\([^ /]*\).pom.*|downloading \1|p' \
       -e 's/.*--- .*[cC]ompile .*@ spirula-\([a-z]*\) ---.*/compiling \1/p' \
       -e 's/.*--- .*(distribution).*/assembling the distribution/p' \
+      -e 's/.*--- .*(release).*/packing the release/p' \
       -e 's/^\[INFO\] Running io\.spirula\./running /p' | tail -n 1 | grep . || echo 'starting Maven'
+}
+
+# Ends the script with the first error of Maven, or of a program that Maven has run.
+fail_build() {
+  fail_step "the build failed: $(sed -nE '/COMPILATION ERROR/d; s/^(\[ERROR\]|Exception in thread "main" [^ ]*) //p' "$log" |
+    head -n 1 | cut -c 1-300)"
 }

@@ -3,12 +3,15 @@ package io.spirula.it.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Docker;
+import io.spirula.it.interop.Shell;
+import io.spirula.it.tier.ReleaseDirectory;
 import io.spirula.it.tier.SystemTier;
+import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,21 +30,27 @@ class SampleTest {
     @ParameterizedTest
     @ValueSource(strings = {"notes", "backup"})
     void aSampleCompilesAndItsTestPasses(String sample) throws Exception {
-        assertThat(build(sample, "-o")).contains("Tests run: 1, Failures: 0");
+        assertThat(build(sample, installedModules(), "-o")).contains("Tests run: 1, Failures: 0");
     }
 
-    /** Maven downloads Spring Boot, which the build itself does not use. */
+    /**
+     * Uses the artifacts and the image of the release. Maven downloads Spring Boot, which the build itself does not
+     * use.
+     */
     @Test
     @SystemTier
     void theUploadServiceWorksInProcessAndOnContainers() throws Exception {
         Docker.requireImage();
-        assertThat(build("uploads", "-Dspirula.image=" + Docker.IMAGE))
+        Path repository = repository();
+        new Shell(Map.of())
+                .run("cp", "-r", ReleaseDirectory.PATH + "/maven/.", repository.toString())
+                .ok();
+        assertThat(build("uploads", repository, "-Dspirula.image=" + Docker.IMAGE))
                 .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
     }
 
     /** Runs a sample's tests, and returns Maven's output. */
-    private String build(String sample, String option) throws Exception {
-        Path repository = repository();
+    private String build(String sample, Path repository, String option) throws Exception {
         Path log = temp.resolve("log");
         ProcessBuilder maven = new ProcessBuilder(
                         Path.of(System.getProperty("maven.home", "/usr"), "bin/mvn")
@@ -66,7 +75,9 @@ class SampleTest {
         }
     }
 
-    /** Creates a repository with links to everything that this build has downloaded, and with its own artifacts. */
+    /**
+     * Creates a repository with links to everything that this build has downloaded, and without artifacts of Spirula.
+     */
     private Path repository() throws IOException {
         Path known = Path.of(System.getProperty(
                 "maven.repo.local",
@@ -74,6 +85,13 @@ class SampleTest {
         Path repository = Path.of("target/repository").toAbsolutePath();
         link(known, repository, "io");
         link(known.resolve("io"), repository.resolve("io"), "spirula");
+        DirectoryTreeDeleter.delete(repository.resolve("io/spirula"));
+        return repository;
+    }
+
+    /** Returns a repository with this build's jars, as after {@code mvn install}. */
+    private Path installedModules() throws IOException {
+        Path repository = repository();
         install(repository, "spirula", ROOT);
         for (String module : List.of(
                 "bom",
@@ -89,10 +107,7 @@ class SampleTest {
                 "mds",
                 "osd",
                 "rgw",
-                "testing",
-                "librados/micrometer",
-                "tools",
-                "testing/containers")) {
+                "testing")) {
             install(repository, "spirula-" + module.replace('/', '-'), ROOT.resolve(module));
         }
         return repository;
@@ -114,11 +129,11 @@ class SampleTest {
         Path directory = Files.createDirectories(
                 repository.resolve("io/spirula").resolve(artifact).resolve(VERSION));
         String name = artifact + "-" + VERSION;
-        Files.copy(module.resolve("pom.xml"), directory.resolve(name + ".pom"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(module.resolve("pom.xml"), directory.resolve(name + ".pom"));
         if (Files.exists(module.resolve("src"))) {
             Path jar = module.resolve("target").resolve(name + ".jar");
             assertThat(jar).as("build it with mvn -DskipTests package").exists();
-            Files.copy(jar, directory.resolve(jar.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(jar, directory.resolve(jar.getFileName()));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.spirula.it.hosts;
 
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.tier.ReleaseDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.Assumptions;
 
 /** Hosts 1 to n with the current Debian package, made by {@code it/system/hosts/lab}. Host N is hN at 10.99.0.N. */
 final class HostLab implements AutoCloseable {
-    static final Path PACKAGES = Path.of("../../tools/target").toAbsolutePath().normalize();
 
     private static final String PROGRAM = Path.of("hosts/lab").toAbsolutePath().toString();
 
@@ -39,14 +39,14 @@ final class HostLab implements AutoCloseable {
     /** Skips the test if there is no package, or this machine can't run such hosts. Fails instead if CI=true. */
     static HostLab require() throws IOException {
         Path found = null;
-        try (Stream<Path> files = Files.list(PACKAGES)) {
+        try (Stream<Path> files = Files.list(ReleaseDirectory.PATH)) {
             found = files.filter(f -> f.toString().endsWith(".deb")).findFirst().orElse(null);
         } catch (IOException e) {
             // The same as no package.
         }
         Shell shell = new Shell(Map.of());
         String missing = found == null
-                ? "no Debian package: build with -Dspirula.packages=true"
+                ? "no Debian package: build with -Psystem"
                 : shell.run("sh", "-c", "[ $(id -u) = 0 ] && which debootstrap systemd-nspawn ip ansible-playbook ssh")
                                         .code()
                                 != 0

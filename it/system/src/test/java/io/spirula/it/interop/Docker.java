@@ -1,6 +1,6 @@
 package io.spirula.it.interop;
 
-import java.nio.file.Path;
+import io.spirula.it.tier.ReleaseDirectory;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
@@ -10,7 +10,7 @@ public final class Docker {
 
     private Docker() {}
 
-    /** Creates the image. Skips the test if there is no Docker engine, or fails if CI=true. */
+    /** Loads the image of the release. Skips the test if there is no Docker engine, or fails if CI=true. */
     public static void requireImage() {
         Shell shell = new Shell(Map.of());
         Shell.Result engine = shell.run("sh", "-c", "command -v docker > /dev/null && docker version");
@@ -22,6 +22,12 @@ public final class Docker {
             System.out.println("SKIPPED: " + message);
             Assumptions.abort(message);
         }
-        shell.run(Path.of("container/image").toAbsolutePath().toString(), IMAGE).ok();
+        String archive = ReleaseDirectory.file("*-image-*.tar").toString();
+        String loaded = shell.run("docker", "load", "--quiet", "--input", archive)
+                .ok()
+                .out()
+                .strip();
+        shell.run("docker", "tag", loaded.substring(loaded.lastIndexOf(' ') + 1), IMAGE)
+                .ok();
     }
 }

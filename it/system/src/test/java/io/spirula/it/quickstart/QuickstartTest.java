@@ -48,8 +48,9 @@ class QuickstartTest {
     @BeforeEach
     void copyTheSources() throws IOException {
         checkout = Files.createDirectory(temp.toRealPath().resolve("a b"));
-        String files = "quickstart README.md .mvn pom.xml */pom.xml */*/pom.xml */src/main common/*/src/main"
-                + " tools/packaging/src/main tools/src/build docs";
+        String files =
+                "quickstart README.md LICENSE NOTICE .mvn pom.xml */pom.xml */*/pom.xml */src/main common/*/src/main"
+                        + " tools/packaging/src/main tools/src/build docs";
         shell.run("sh", "-c", "cd ../.. && tar -c " + files + " | tar -C \"$0\" -x", checkout.toString())
                 .ok();
     }

@@ -44,7 +44,7 @@ class ToolchainTest {
     void serve() throws Exception {
         checkout = Files.createDirectory(temp.toRealPath().resolve("a checkout"));
         String copy =
-                "tar -C \"$0\" -c mvnw quickstart run-tests tools/src/build tools/packaging/src/main/dist | tar -C \"$1\" -x";
+                "tar -C \"$0\" -c mvnw quickstart release run-tests tools/src/build tools/packaging/src/main/dist | tar -C \"$1\" -x";
         shell.run("sh", "-c", copy, ROOT.toString(), checkout.toString()).ok();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = SimpleFileServer.createFileServer(address, temp, SimpleFileServer.OutputLevel.NONE);
@@ -221,6 +221,22 @@ class ToolchainTest {
         assertThat(refusal("run-tests")).as("a module does not compile").contains("FAILED");
         environment.put("BUILD", "");
         assertThat(refusal("run-tests")).contains("no test has run");
+    }
+
+    @Test
+    void aReleaseNamesWhatKeepsItFromBeingPublished() {
+        Path output = checkout.resolve("target/release");
+        String build = "mkdir -p \"$OUTPUT\"; echo Set url. > \"$OUTPUT/BEFORE-PUBLISHING.txt\"";
+        environment.putAll(Map.of("OUTPUT", output.toString(), "BUILD", build));
+        assertThat(run("release").ok().out()).contains(output.toString()).endsWith("publish it:\n  Set url.\n");
+
+        environment.put("BUILD", "echo 'Exception in thread \"main\" java.io.IOException: no license'; exit 1");
+        assertThat(refusal("release")).contains("the build failed: no license");
+        assertThat(output).doesNotExist();
+
+        environment.put("BUILD", build + "; echo 'AOT caches: these training runs failed'");
+        assertThat(refusal("release")).contains("training");
+        assertThat(output).doesNotExist();
     }
 
     private void report(String name, String cases, int exitCode) {

@@ -24,11 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assembles the distribution at build time: {@code bin/} with a script for each command, {@code lib/} with the jars in
  * a fixed order and this platform's native libraries. {@code -Dspirula.aot=true} adds the AOT caches in
- * {@code lib/aot/}. With {@code -Dspirula.packages=true}, it also has a Java runtime of its own in {@code lib/runtime},
- * and is packed as a tarball, as a Debian package and as a container image.
+ * {@code lib/aot/}. {@code -Dspirula.runtime=true} adds a Java runtime in {@code lib/runtime}.
  *
- * <p>Arguments: the directory to create, the directory with the shell scripts, and that with the documents. The
- * distribution gets the entries of this JVM's class path, except the first one, which has this module's classes.
+ * <p>The argument is the checkout. The distribution gets the entries of this JVM's class path, except the first one,
+ * which has this module's classes.
  */
 public final class Distribution {
     /**
@@ -56,6 +55,11 @@ public final class Distribution {
             new LauncherScript("spirula", "io.spirula.tools.deploy.Spirula", "short"),
             new LauncherScript("vstart", "io.spirula.tools.vstart.Vstart", "short"));
 
+    /** The distribution's directory in the checkout. */
+    static final String HOME = "tools/target/spirula";
+    /** The directory in the checkout with the scripts, the licenses and the files of the Debian package. */
+    static final String SOURCES = "tools/packaging/src/main/dist";
+
     private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
     private static final String NETTY_ARCHITECTURE = IS_ARM ? "aarch_64" : "x86_64";
 
@@ -68,29 +72,23 @@ public final class Distribution {
     }
 
     public static void main(String[] args) throws Exception {
-        Distribution distribution =
-                new Distribution(Path.of(args[0]).toAbsolutePath().normalize());
+        Path checkout = Path.of(args[0]).toAbsolutePath().normalize();
+        Distribution distribution = new Distribution(checkout.resolve(HOME));
         Files.deleteIfExists(distribution.lib.resolve("jdk"));
         DirectoryTreeDeleter.delete(distribution.home);
         List<String> classPath = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
         distribution.jars(classPath.subList(1, classPath.size()));
-        distribution.scripts(Path.of(args[1]));
-        distribution.documents(Path.of(args[2]));
+        distribution.scripts(checkout.resolve(SOURCES));
+        // 'ceph health detail' links to the runbook in these documents.
+        copyTree(checkout.resolve("docs"), distribution.home.resolve("share/docs"));
+        LicenseFiles.write(checkout, distribution.home);
         // ./quickstart takes this file as the sign that the distribution can run.
         Files.writeString(distribution.lib.resolve("jdk"), System.getProperty("java.home") + "\n");
-        boolean packages = Boolean.getBoolean("spirula.packages");
-        if (packages) {
+        if (Boolean.getBoolean("spirula.runtime")) {
             JavaRuntime.make(distribution.lib);
         }
         if (Boolean.getBoolean("spirula.aot")) {
             new AotCacheTrainer(distribution.home).make();
-        }
-        if (packages) {
-            PackageBuilder packaging = new PackageBuilder(
-                    distribution.home, Path.of(args[1]).resolve("debian"), System.getProperty("spirula.version"));
-            packaging.tarball();
-            packaging.debian();
-            packaging.image(Path.of(args[1]).resolve("image.sh"));
         }
     }
 
@@ -191,11 +189,11 @@ public final class Distribution {
         }
     }
 
-    /** Copies the documents, to whose runbook {@code ceph health detail} links, to {@code share/docs}. */
-    private void documents(Path sources) throws IOException {
+    static void copyTree(Path sources, Path target) throws IOException {
+        Files.createDirectories(target.getParent());
         try (Stream<Path> files = Files.walk(sources)) {
             for (Path file : files.toList()) {
-                Files.copy(file, home.resolve("share/docs").resolve(sources.relativize(file)));
+                Files.copy(file, target.resolve(sources.relativize(file)));
             }
         }
     }

@@ -1,14 +1,11 @@
 package io.spirula.tools.packaging;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.spi.ToolProvider;
 
 /** The Java runtime that packages and the container image contain, with the modules that the jars need. */
 final class JavaRuntime {
@@ -19,7 +16,7 @@ final class JavaRuntime {
 
     /**
      * Creates the runtime in the directory {@code lib} of a distribution. {@code image.sh} launches this file from
-     * source, so it must use nothing but the JDK.
+     * source, so it must use no library.
      */
     public static void main(String[] args) throws IOException {
         make(Path.of(args[0]));
@@ -37,7 +34,7 @@ final class JavaRuntime {
                 }
             }
         }
-        String modules = run(
+        String modules = ExternalTools.runJdkTool(
                 "jdeps",
                 "--multi-release",
                 "25",
@@ -47,7 +44,7 @@ final class JavaRuntime {
                 "--class-path",
                 String.join(":", jars),
                 String.valueOf(root));
-        run(
+        ExternalTools.runJdkTool(
                 "jlink",
                 "--add-modules",
                 modules.strip() + "," + EXTRA,
@@ -56,6 +53,13 @@ final class JavaRuntime {
                 "--output",
                 lib.resolve("runtime").toString());
         archiveClasses(lib.resolve("runtime"));
+        // jlink leaves out the vendor's notice, and the name and the sources of the build.
+        for (String name : List.of("NOTICE", "release")) {
+            Path file = Path.of(System.getProperty("java.home"), name);
+            if (Files.exists(file)) {
+                Files.copy(file, lib.resolve("runtime/legal", name));
+            }
+        }
     }
 
     /**
@@ -63,23 +67,9 @@ final class JavaRuntime {
      * own option would also create archives for heaps that no program has.
      */
     private static void archiveClasses(Path runtime) throws IOException {
-        Process java = new ProcessBuilder(
-                        runtime.resolve("bin/java").toString(), "-Xshare:dump", "-XX:+UseG1GC", "-Xmx128m")
-                .inheritIO()
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        if (java.onExit().join().exitValue() != 0) {
-            throw new IOException("java -Xshare:dump ended with code " + java.exitValue());
-        }
-    }
-
-    private static String run(String tool, String... arguments) throws IOException {
-        StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output);
-        int code = ToolProvider.findFirst(tool).orElseThrow().run(writer, writer, arguments);
-        if (code != 0) {
-            throw new IOException(tool + " failed: " + output);
-        }
-        return output.toString();
+        ExternalTools.run(
+                new ProcessBuilder(runtime.resolve("bin/java").toString(), "-Xshare:dump", "-XX:+UseG1GC", "-Xmx128m")
+                        .inheritIO()
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD));
     }
 }

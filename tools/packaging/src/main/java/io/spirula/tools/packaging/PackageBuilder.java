@@ -1,58 +1,93 @@
 package io.spirula.tools.packaging;
 
 import static io.spirula.tools.packaging.Distribution.architecture;
+import static io.spirula.tools.packaging.ExternalTools.run;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
+import io.spirula.tools.packaging.Addresses.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
 
 /**
- * Packs the distribution as a tarball, as a Debian package and as a container image. All are written next to the
- * distribution's directory.
+ * Packs the distribution as a tarball, as a Debian package and as a container image.
  *
  * <p>The Debian package has the distribution in {@code /usr/lib/spirula}, links to its commands in {@code /usr/bin},
  * and the files from {@code src/main/dist/debian}: systemd units, configuration files and maintainer scripts.
- *
- * @param extra the files that only the Debian package has, below their final paths
- * @param version the version in Maven's form
  */
-record PackageBuilder(Path home, Path extra, String version) {
+final class PackageBuilder {
     private static final String HOME = "usr/lib/spirula";
 
-    void tarball() throws IOException, InterruptedException {
-        String name = "spirula-" + version;
+    private final Pom project;
+    private final Addresses addresses;
+    private final Path output;
+    private final Path home;
+    private final Path sources;
+    private final String version;
+    /** Whether the packages are for tests, where the time to compress them matters more than their size. */
+    private final boolean isDraft;
+
+    PackageBuilder(Pom project, Addresses addresses, Path output) {
+        this.project = project;
+        this.addresses = addresses;
+        this.output = output;
+        this.home = project.directory().resolve(Distribution.HOME);
+        this.sources = project.directory().resolve(Distribution.SOURCES);
+        this.version = project.value("version");
+        this.isDraft = !TrainingLength.wasFull(home);
+    }
+
+    /** Returns the path of a file of the release, such as {@code spirula-0.1.0-linux-x86_64.tar.gz}. */
+    Path file(String kind, String extension) {
+        return output.resolve(String.join("-", "spirula", version, kind, architecture()) + extension);
+    }
+
+    void tarball() throws IOException {
         run(
                 "tar",
                 "--create",
-                "--use-compress-program=gzip " + (TrainingLength.IS_BRIEF ? "-1" : "-6"), // Tests do not mind the size.
+                "--use-compress-program=gzip " + (isDraft ? "-1" : "-6"),
+                "--exclude-tag-all=brief", // Briefly trained AOT caches would triple the time.
+                "--warning=no-cachedir",
                 "--sort=name",
                 "--owner=root:0",
                 "--group=root:0",
-                "--transform=s,^spirula," + name + ",S", // S: the targets of links stay as they are.
-                "--file=" + home.resolveSibling(name + "-linux-" + architecture() + ".tar.gz"),
+                "--mode=u=rwX,go=rX",
+                "--transform=s,^spirula,spirula-" + version + ",S", // S: the targets of links stay as they are.
+                "--file=" + file("linux", ".tar.gz"),
                 "--directory=" + home.getParent(),
                 home.getFileName().toString());
     }
 
-    /** Writes the container image with {@code image.sh}. */
-    void image(Path script) throws IOException, InterruptedException {
-        Path archive = home.resolveSibling("spirula-" + version + "-image-" + architecture() + ".tar");
-        run(new ProcessBuilder("bash", script.toString(), home.toString(), "spirula:" + version)
+    /** Writes the container image with {@code image.sh}, and returns that script's list of system packages. */
+    List<String> image() throws IOException {
+        Path list = output.resolve("system-packages");
+        String tag = addresses.get(Address.IMAGE_REPOSITORY).orElse("spirula") + ":" + version;
+        ObjectNode labels = JsonNodeFactory.instance.objectNode();
+        String prefix = "org.opencontainers.image.";
+        labels.put(prefix + "title", "Spirula").put(prefix + "version", version);
+        addresses.get(Address.URL).ifPresent(url -> labels.put(prefix + "url", url));
+        addresses.get(Address.SCM_URL).ifPresent(url -> labels.put(prefix + "source", url));
+        run(new ProcessBuilder("bash", sources + "/image.sh", home.toString(), tag, labels.toString(), list.toString())
                 .inheritIO()
-                .redirectOutput(archive.toFile()));
+                .redirectOutput(file("image", ".tar").toFile()));
+        List<String> packages = Files.readAllLines(list);
+        Files.delete(list);
+        return packages;
     }
 
-    void debian() throws IOException, InterruptedException {
-        Path target = Objects.requireNonNull(home.getParent());
-        Path root = Files.createTempDirectory(target, "debian");
+    void debian() throws IOException {
+        Path root = Files.createTempDirectory(home.getParent(), "debian");
         try {
             Files.createDirectories(root.resolve(HOME).getParent());
-            run("chmod", "755", root.toString());
             run("cp", "--archive", "--link", home.toString(), root.resolve(HOME).toString());
-            run("cp", "--recursive", extra + "/.", root.toString());
-            run("chmod", "-R", "u=rwX,go=rX", root.toString());
+            run("cp", "--recursive", sources + "/debian/.", root.toString());
+            debianDocuments(Files.createDirectories(root.resolve("usr/share/doc/spirula")));
             linkAll(root.resolve(HOME).resolve("bin"), root.resolve("usr/bin"));
             Path share = root.resolve(HOME).resolve("share");
             linkAll(
@@ -63,13 +98,59 @@ record PackageBuilder(Path home, Path extra, String version) {
             Files.writeString(
                     control,
                     Files.readString(control)
+                            .replace("@MAINTAINER@", maintainer() + addresses.enclose("\nHomepage: ", Address.URL, ""))
+                            .replace("@SIZE@", Long.toString(sizeKib(root)))
                             .replace("@VERSION@", debianVersion(version))
                             .replace("@FORMATS@", RocksExtentStoreFactory.FORMAT)
                             .replace("@ARCHITECTURE@", architecture().equals("aarch64") ? "arm64" : "amd64"));
-            run("dpkg-deb", "--build", "--root-owner-group", "-Zzstd", "-z6", root.toString(), target.toString());
+            run("chmod", "-R", "u=rwX,go=rX", root.toString());
+            run(
+                    "dpkg-deb",
+                    "--build",
+                    "--root-owner-group",
+                    "-Zzstd",
+                    isDraft ? "-z1" : "-z6",
+                    root.toString(),
+                    output.toString());
         } finally {
             run("rm", "-rf", root.toString());
         }
+    }
+
+    private String maintainer() {
+        return project.value("developers/developer/name") + addresses.enclose(" <", Address.MAINTAINER_EMAIL, ">");
+    }
+
+    private static long sizeKib(Path root) throws IOException {
+        long size = 0;
+        for (Path file : Release.filesBelow(root)) {
+            size += Math.ceilDiv(Files.size(file), 1024);
+        }
+        return size;
+    }
+
+    /** Writes the files that Debian's policy asks for in {@code /usr/share/doc}. */
+    private void debianDocuments(Path directory) throws IOException {
+        Files.writeString(directory.resolve("copyright"), """
+                %s
+                On Debian, the Apache License is in /usr/share/common-licenses/Apache-2.0, and
+                the GNU GPL is in /usr/share/common-licenses/GPL-2. Relative paths in this file
+                start at /%s.
+
+                %s""".formatted(
+                Files.readString(home.resolve("NOTICE")), HOME, Files.readString(home.resolve(LicenseFiles.INDEX))));
+        String date = DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss Z", Locale.US)
+                .format(project.timestamp());
+        Path changelog = Files.writeString(
+                directory.resolve("changelog"), """
+                spirula (%s) stable; urgency=medium
+
+                  * NEWS.gz describes this release.
+
+                 -- %s  %s
+                """.formatted(debianVersion(version), maintainer(), date));
+        Path news = Files.copy(project.directory().resolve("CHANGELOG.md"), directory.resolve("NEWS"));
+        run("gzip", "-9n", changelog.toString(), news.toString());
     }
 
     /** Creates a relative link in one directory to each file of another. */
@@ -88,16 +169,5 @@ record PackageBuilder(Path home, Path extra, String version) {
      */
     static String debianVersion(String maven) {
         return maven.replace('-', '~');
-    }
-
-    private static void run(String... command) throws IOException, InterruptedException {
-        run(new ProcessBuilder(command).inheritIO());
-    }
-
-    private static void run(ProcessBuilder program) throws IOException, InterruptedException {
-        int code = program.start().waitFor();
-        if (code != 0) {
-            throw new IOException(String.join(" ", program.command()) + " ended with code " + code);
-        }
     }
 }

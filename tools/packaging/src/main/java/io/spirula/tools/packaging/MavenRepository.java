@@ -1,0 +1,137 @@
+package io.spirula.tools.packaging;
+
+import io.spirula.tools.vstart.DirectoryTreeDeleter;
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Writes the parent pom, the BOM and the modules that the BOM lists in the layout of a Maven repository, with the files
+ * that Maven Central asks for, except signatures. The modules' jars must be on this JVM's class path.
+ *
+ * <p>Javadoc runs in this JVM, because Maven's plugin would start a JVM for each module. A module's property
+ * {@code javadoc.sources} selects its public API, by globs below {@code src/main/java/io/spirula}.
+ */
+final class MavenRepository {
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+    private static final String JAVADOC_OPTIONS = "-locale en_US -quiet -encoding UTF-8 -notimestamp -notree --no-fonts"
+            + " -Xdoclint:all,-missing --add-modules jdk.incubator.vector";
+    private static final String NO_API = """
+            <!DOCTYPE html>
+            <html lang="en"><meta charset="utf-8"><title>@TITLE@</title>
+            <h1>@TITLE@</h1>
+            <p>This module has no public API: its classes may change in any release. Its sources jar has their comments.
+            """;
+
+    private final Pom parent;
+    private final Addresses addresses;
+    private final Path repository;
+    private final String version;
+
+    MavenRepository(Pom parent, Addresses addresses, Path repository) {
+        this.parent = parent;
+        this.addresses = addresses;
+        this.repository = repository;
+        this.version = parent.value("version");
+    }
+
+    void write() throws IOException {
+        Pom bom = Pom.read(parent.directory().resolve("bom"));
+        List<String> published = bom.values("dependencyManagement/dependencies/dependency/artifactId");
+        writePom(parent);
+        writePom(bom);
+        for (String name : parent.values("modules/module")) {
+            Pom module = Pom.read(parent.directory().resolve(name));
+            if (published.contains(module.value("artifactId"))) {
+                writePom(module);
+                copyJar(file(module, ".jar"));
+                pack(module.directory().resolve("src/main/java"), file(module, "-sources.jar"));
+                writeJavadoc(module);
+            }
+        }
+        for (Path file : Release.filesBelow(repository)) {
+            Files.writeString(Path.of(file + ".md5"), Release.digest("MD5", file));
+            Files.writeString(Path.of(file + ".sha1"), Release.digest("SHA-1", file));
+        }
+    }
+
+    private Path file(Pom module, String suffix) throws IOException {
+        String artifact = module.value("artifactId");
+        return Files.createDirectories(repository.resolve("io/spirula", artifact, version))
+                .resolve(artifact + "-" + version + suffix);
+    }
+
+    private void writePom(Pom module) throws IOException {
+        Files.writeString(file(module, ".pom"), module.withAddresses(addresses));
+    }
+
+    private static void copyJar(Path target) throws IOException {
+        Path name = target.getFileName();
+        Path built = Stream.of(CLASS_PATH.split(File.pathSeparator))
+                .map(Path::of)
+                .filter(entry -> entry.endsWith(name))
+                .findFirst()
+                .orElseThrow(() -> new IOException(name + " is in the BOM, but no dependency of tools/release"));
+        Files.copy(built, target);
+    }
+
+    private void writeJavadoc(Pom module) throws IOException {
+        String title = module.value("name") + " " + version;
+        String globs = module.value("properties/javadoc.sources");
+        Path pages = Files.createTempDirectory(repository, "javadoc");
+        if (globs.isEmpty()) {
+            Files.writeString(pages.resolve("index.html"), NO_API.replace("@TITLE@", title));
+        } else {
+            List<String> arguments = new ArrayList<>(List.of(JAVADOC_OPTIONS.split(" ")));
+            arguments.addAll(
+                    List.of("-d", pages.toString(), "-cp", CLASS_PATH, "-windowtitle", title, "-doctitle", title));
+            for (String glob : globs.split("\\s+")) {
+                arguments.addAll(matching(module.directory().resolve("src/main/java/io/spirula"), glob + ".java"));
+            }
+            ExternalTools.runJdkTool("javadoc", arguments.toArray(String[]::new));
+        }
+        pack(pages, file(module, "-javadoc.jar"));
+        DirectoryTreeDeleter.delete(pages);
+    }
+
+    private static List<String> matching(Path directory, String glob) throws IOException {
+        PathMatcher matcher = directory.getFileSystem().getPathMatcher("glob:" + glob);
+        List<String> files = Release.filesBelow(directory).stream()
+                .filter(file -> matcher.matches(directory.relativize(file)))
+                .map(Path::toString)
+                .toList();
+        if (files.isEmpty()) {
+            throw new IOException("javadoc.sources names " + glob + ", which is not in " + directory);
+        }
+        return files;
+    }
+
+    /** Writes a jar whose bytes depend only on the names and the contents of the files. */
+    private void pack(Path directory, Path jar) throws IOException {
+        Map<String, Path> entries = new TreeMap<>();
+        entries.put("META-INF/LICENSE", parent.directory().resolve("LICENSE"));
+        entries.put("META-INF/NOTICE", parent.directory().resolve("NOTICE"));
+        Release.filesBelow(directory)
+                .forEach(file -> entries.put(directory.relativize(file).toString(), file));
+        LocalDateTime time = parent.timestamp().toLocalDateTime();
+        try (ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(jar)))) {
+            for (var file : entries.entrySet()) {
+                ZipEntry entry = new ZipEntry(file.getKey());
+                entry.setTimeLocal(time);
+                out.putNextEntry(entry);
+                Files.copy(file.getValue(), out);
+            }
+        }
+    }
+}

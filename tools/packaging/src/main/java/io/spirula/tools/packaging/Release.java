@@ -1,0 +1,89 @@
+package io.spirula.tools.packaging;
+
+import io.spirula.tools.vstart.DirectoryTreeDeleter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Writes {@code target/release}: the packages of the {@link Distribution}, the Maven artifacts, the SBOMs and, as the
+ * last file, {@code SHA256SUMS}. The argument is the checkout. The module {@code tools/release} runs this program when
+ * all published modules are built.
+ */
+public final class Release {
+    private static final String ADDRESSES = "tools/release/addresses.properties";
+
+    private Release() {}
+
+    public static void main(String[] args) throws IOException {
+        Path checkout = Path.of(args[0]).toAbsolutePath().normalize();
+        Path home = checkout.resolve(Distribution.HOME);
+        Path output = checkout.resolve("target/release");
+        Pom project = Pom.read(checkout);
+        Addresses addresses = Addresses.read(checkout.resolve(ADDRESSES));
+        DirectoryTreeDeleter.delete(output);
+        Files.createDirectories(output);
+
+        new MavenRepository(project, addresses, output.resolve("maven")).write();
+        PackageBuilder packages = new PackageBuilder(project, addresses, output);
+        packages.tarball();
+        packages.debian();
+        Sbom sbom = new Sbom(project, addresses);
+        sbom.addDistribution(home);
+        sbom.write("application", packages.file("linux", ".cdx.json"));
+        sbom.addSystemPackages(packages.image());
+        sbom.write("container", packages.file("image", ".cdx.json"));
+
+        List<String> obstacles = obstaclesToPublishing(addresses, home);
+        if (!obstacles.isEmpty()) {
+            Files.write(output.resolve("BEFORE-PUBLISHING.txt"), obstacles);
+        }
+        List<String> command = new ArrayList<>(List.of("sha256sum"));
+        filesBelow(output).forEach(file -> command.add(output.relativize(file).toString()));
+        ExternalTools.run(new ProcessBuilder(command)
+                .directory(output.toFile())
+                .inheritIO()
+                .redirectOutput(output.resolve("SHA256SUMS").toFile()));
+    }
+
+    private static List<String> obstaclesToPublishing(Addresses addresses, Path home) {
+        List<String> found = new ArrayList<>();
+        if (!addresses.missing().isEmpty()) {
+            found.add("Set " + String.join(", ", addresses.missing()) + " in " + ADDRESSES + ".");
+        }
+        if (!TrainingLength.wasFull(home)) {
+            found.add("The AOT caches are not fully trained: build with ./release, without -D options.");
+        }
+        // A JDK from a system package links to the system's trust store, and jlink copies that store.
+        if (Files.isSymbolicLink(Path.of(System.getProperty("java.home"), "lib/security/cacerts"))) {
+            found.add("The Java runtime trusts the CAs of the build machine, also its private ones: build with"
+                    + " SPIRULA_TOOLCHAIN=archives.");
+        }
+        return found;
+    }
+
+    /** Returns the regular files of a directory tree, in the order of their paths. */
+    static List<Path> filesBelow(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Returns the digest of a small file in hexadecimal digits. */
+    static String digest(String algorithm, Path file) throws IOException {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance(algorithm).digest(Files.readAllBytes(file)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalArgumentException(algorithm, e);
+        }
+    }
+}
