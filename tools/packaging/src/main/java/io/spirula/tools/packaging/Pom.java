@@ -57,6 +57,7 @@ record Pom(Path directory, Document document) {
     /** Returns the text to publish. Maven's properties could not hold the addresses, because the BOM has no parent. */
     String withAddresses(Addresses addresses) throws IOException {
         String scm = addresses.enclose("<connection>scm:git:", Address.SCM_CLONE, "</connection>")
+                + addresses.enclose("<developerConnection>scm:git:", Address.SCM_CLONE, "</developerConnection>")
                 + addresses.enclose("<url>", Address.SCM_URL, "</url>");
         String added = addresses.enclose("\n  <url>", Address.URL, "</url>")
                 + (scm.isEmpty() ? "" : "\n  <scm>" + scm + "</scm>");
