@@ -1,12 +1,12 @@
 package io.spirula.simulator;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mon.quorum.MonState;
-import io.spirula.mon.quorum.QuorumStatus;
+import io.spirula.mon.store.MemoryKeyValueStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 
 /**
  * The invariants of monitors, checked after every event: no two monitors commit different values for one version; no
@@ -21,9 +21,16 @@ public final class MonitorInvariants {
     private final Map<Integer, String> leaders = new HashMap<>();
     private final long[] seen;
 
+    /** A store with the number of its transactions, which together determine its content. */
+    private record StoreState(MemoryKeyValueStore store, long transactions) {}
+
+    /** The state of each monitor's store when its values were last checked. */
+    private final StoreState[] checked;
+
     public MonitorInvariants(List<SimMonitor> monitors) {
         this.monitors = monitors;
         seen = new long[monitors.size()];
+        checked = new StoreState[monitors.size()];
     }
 
     int leaders() {
@@ -38,7 +45,11 @@ public final class MonitorInvariants {
     public void check() {
         for (int i = 0; i < seen.length; i++) {
             SimMonitor monitor = monitors.get(i);
-            checkValues(i, monitor);
+            StoreState state = new StoreState(monitor.store(), monitor.store().transactions());
+            if (!state.equals(checked[i])) {
+                checkValues(i, monitor);
+                checked[i] = state;
+            }
             if (monitor.host().isUp()) {
                 checkLeader(monitor);
             }
@@ -46,12 +57,12 @@ public final class MonitorInvariants {
     }
 
     private void checkLeader(SimMonitor monitor) {
-        QuorumStatus status = monitor.status();
-        if (status.state() == MonState.LEADER) {
-            String other = leaders.putIfAbsent(status.electionEpoch(), monitor.name());
+        OptionalInt epoch = monitor.leaderEpoch();
+        if (epoch.isPresent()) {
+            String other = leaders.putIfAbsent(epoch.getAsInt(), monitor.name());
             if (other != null && !other.equals(monitor.name())) {
-                throw new SimulationFailure("mon." + other + " and mon." + monitor.name() + " both lead in epoch "
-                        + status.electionEpoch());
+                throw new SimulationFailure(
+                        "mon." + other + " and mon." + monitor.name() + " both lead in epoch " + epoch.getAsInt());
             }
         }
     }

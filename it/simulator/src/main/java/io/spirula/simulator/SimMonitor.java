@@ -10,7 +10,6 @@ import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.quorum.QuorumStatus;
-import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import io.spirula.testing.ClusterBlueprint;
@@ -18,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ public final class SimMonitor {
         return ClusterBlueprint.monitorName(rank);
     }
 
-    public KeyValueStore store() {
+    public MemoryKeyValueStore store() {
         return store;
     }
 
@@ -154,6 +154,10 @@ public final class SimMonitor {
 
     Config managerConfig() {
         return Objects.requireNonNull(managerConfig);
+    }
+
+    OptionalInt leaderEpoch() {
+        return daemon.leaderEpoch();
     }
 
     QuorumStatus status() {

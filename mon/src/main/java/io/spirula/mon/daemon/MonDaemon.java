@@ -107,6 +107,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -734,6 +735,13 @@ public final class MonDaemon {
 
     public QuorumStatus quorum() {
         return membership.status();
+    }
+
+    /** Returns the election epoch in which this monitor leads, or nothing if it does not lead. */
+    public OptionalInt leaderEpoch() {
+        return membership.state() == MonState.LEADER
+                ? OptionalInt.of(membership.elector().epoch())
+                : OptionalInt.empty();
     }
 
     public PaxosDriver paxos() {

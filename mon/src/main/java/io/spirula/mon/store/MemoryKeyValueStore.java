@@ -11,56 +11,65 @@ import org.jspecify.annotations.Nullable;
  * data survives a simulated crash.
  */
 public final class MemoryKeyValueStore implements KeyValueStore {
-    private record Key(String prefix, String key) implements Comparable<Key> {
-        @Override
-        public int compareTo(Key o) {
-            int byPrefix = prefix.compareTo(o.prefix);
-            return byPrefix != 0 ? byPrefix : key.compareTo(o.key);
-        }
-    }
+    private final TreeMap<String, TreeMap<String, Bytes>> prefixes = new TreeMap<>();
+    private long transactions;
 
-    private final TreeMap<Key, Bytes> values = new TreeMap<>();
+    /** Returns the number of transactions that were applied. The content changes only when this number does. */
+    public synchronized long transactions() {
+        return transactions;
+    }
 
     @Override
     public synchronized @Nullable Bytes get(String prefix, String key) {
-        return values.get(new Key(prefix, key));
+        Map<String, Bytes> values = prefixes.get(prefix);
+        return values == null ? null : values.get(key);
     }
 
     @Override
     public void scan(String prefix, String from, BiPredicate<String, Bytes> visitor) {
-        TreeMap<Key, Bytes> part;
-        synchronized (this) {
-            part = new TreeMap<>(values.subMap(new Key(prefix, from), new Key(prefix + "\0", "")));
-        }
-        for (Map.Entry<Key, Bytes> e : part.entrySet()) {
-            if (!visitor.test(e.getKey().key, e.getValue())) {
+        for (Map.Entry<String, Bytes> e : copy(prefix, from).entrySet()) {
+            if (!visitor.test(e.getKey(), e.getValue())) {
                 return;
             }
         }
     }
 
+    private synchronized Map<String, Bytes> copy(String prefix, String from) {
+        TreeMap<String, Bytes> values = prefixes.get(prefix);
+        return values == null ? Map.of() : new TreeMap<>(from.isEmpty() ? values : values.tailMap(from));
+    }
+
     @Override
     public void scanAll(String fromPrefix, String fromKey, Visitor visitor) {
-        TreeMap<Key, Bytes> part;
+        Map<String, Map<String, Bytes>> parts = new TreeMap<>();
         synchronized (this) {
-            part = new TreeMap<>(values.tailMap(new Key(fromPrefix, fromKey)));
+            for (String prefix : prefixes.tailMap(fromPrefix).keySet()) {
+                parts.put(prefix, copy(prefix, prefix.equals(fromPrefix) ? fromKey : ""));
+            }
         }
-        for (Map.Entry<Key, Bytes> e : part.entrySet()) {
-            if (!visitor.visit(e.getKey().prefix, e.getKey().key, e.getValue())) {
-                return;
+        for (Map.Entry<String, Map<String, Bytes>> part : parts.entrySet()) {
+            for (Map.Entry<String, Bytes> e : part.getValue().entrySet()) {
+                if (!visitor.visit(part.getKey(), e.getKey(), e.getValue())) {
+                    return;
+                }
             }
         }
     }
 
     @Override
     public synchronized void apply(StoreTransaction transaction) {
+        transactions++;
         for (StoreTransaction.Change change : transaction.changes()) {
             switch (change) {
                 case StoreTransaction.Put p ->
-                    values.put(new Key(p.prefix(), p.key()), p.value().compact());
-                case StoreTransaction.Erase e -> values.remove(new Key(e.prefix(), e.key()));
+                    values(p.prefix()).put(p.key(), p.value().compact());
+                case StoreTransaction.Erase e -> values(e.prefix()).remove(e.key());
             }
         }
+    }
+
+    private Map<String, Bytes> values(String prefix) {
+        return prefixes.computeIfAbsent(prefix, _ -> new TreeMap<>());
     }
 
     @Override

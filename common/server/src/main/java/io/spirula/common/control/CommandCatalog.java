@@ -38,13 +38,21 @@ public final class CommandCatalog {
         }
     }
 
+    /** The parsed tables, which all daemons of one JVM share. */
+    private static final ClassValue<List<TsvRow>> TABLES = new ClassValue<>() {
+        @Override
+        protected List<TsvRow> computeValue(Class<?> owner) {
+            return read(owner);
+        }
+    };
+
     private final List<TsvRow> lines;
 
     private final Map<String, CommandHandler> handlers = new TreeMap<>();
 
     /** Reads the table {@code commands.tsv} in the package of a class. */
     public CommandCatalog(Class<?> owner) {
-        lines = read(owner);
+        lines = TABLES.get(owner);
     }
 
     private static List<TsvRow> read(Class<?> owner) {
