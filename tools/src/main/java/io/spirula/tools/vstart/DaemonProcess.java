@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -90,13 +91,16 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
 
     /**
      * Starts the daemon in a separate session, so that it continues after this command ends and the terminal is closed.
+     *
+     * @param environment the command's environment, whose CEPH_ARGS the daemon gets
      */
-    void start() throws IOException {
+    void start(Map<String, String> environment) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of("sh", "-c", DETACH, clusterDir.pidFile(name).toString()));
         command.add(bin.resolve(program()).toString());
         command.addAll(arguments());
         ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().compute("CEPH_ARGS", environment::getOrDefault);
         builder.redirectError(ProcessBuilder.Redirect.to(clusterDir.output(name).toFile()))
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")));
         if (name.equals(ClusterSpec.GATEWAY)) { // All users of the host can read a command line.

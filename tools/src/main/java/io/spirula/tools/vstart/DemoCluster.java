@@ -62,7 +62,7 @@ final class DemoCluster implements AutoCloseable {
         for (DaemonProcess daemon : daemons) {
             if (daemon.running().isEmpty()) {
                 started.add(daemon);
-                daemon.start();
+                daemon.start(Map.of());
             }
         }
         return daemons;

@@ -160,7 +160,7 @@ public final class Vstart {
         List<DaemonProcess> chosen = chosen(clusterDir, daemons);
         for (DaemonProcess daemon : chosen) {
             if (daemon.running().isEmpty()) {
-                daemon.start();
+                daemon.start(environment);
             }
         }
         List<String> complaints =

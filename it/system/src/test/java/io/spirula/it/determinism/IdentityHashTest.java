@@ -35,6 +35,8 @@ class IdentityHashTest {
         ProcessBuilder java = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xms512m",
                 "-XX:+UnlockExperimentalVMOptions",
                 hashCodes,
                 "-Dlogback.configurationFile=io/spirula/simulator/silent.xml",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.guide.RunbookEntry;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.InconsistencyInjector;
+import io.spirula.it.interop.OurCeph;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
@@ -48,6 +49,7 @@ class BitRotTest {
     Path temp;
 
     private Shell shell = new Shell(Map.of());
+    private Path conf = Path.of("");
 
     @BeforeAll
     static void upstream() {
@@ -66,13 +68,14 @@ class BitRotTest {
         }
         try (VstartCluster cluster = VstartCluster.start("--auth", "none")) {
             shell = cluster.shell();
+            conf = cluster.conf();
             damagesOfAllKindsAreListedAsUpstreams(cluster);
             run("ceph", "osd", "pool", "create", "P", "1");
             run("ceph", "osd", "pool", "application", "enable", "P", "test");
             for (int i = 0; i < 4; i++) {
                 run("rados", "-p", "P", "put", "object" + i, contents(i).toString());
             }
-            String pg = await("ceph pg ls-by-pool P", s -> s.contains("active+clean"))
+            String pg = await("pg ls-by-pool P", s -> s.contains("active+clean"))
                     .lines()
                     .skip(1)
                     .findFirst()
@@ -83,11 +86,11 @@ class BitRotTest {
             aReplica(cluster, pg, (primary + 1) % 3);
             objectsGoneAndComeOutOfNowhere(cluster, pg, (primary + 1) % 3);
             run("ceph", "config", "set", "global", "mon_osd_warn_num_repaired", "0");
-            await("ceph health detail", s -> s.contains("osd." + primary + " had "));
+            await("health detail", s -> s.contains("osd." + primary + " had "));
             for (int osd = 0; osd < 3; osd++) {
                 new RunbookEntry("OSD_TOO_MANY_REPAIRS", shell).run(0, Map.of("N", osd));
             }
-            await("ceph health detail", s -> !s.contains("OSD_TOO_MANY_REPAIRS"));
+            await("health detail", s -> !s.contains("OSD_TOO_MANY_REPAIRS"));
         }
     }
 
@@ -99,7 +102,7 @@ class BitRotTest {
         assertThat(get.err()).as(get.toString()).contains("(5) Input/output error");
         assertThat(run("ceph", "osd", "stat")).contains("3 up");
         made.remove();
-        await("ceph health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("REPAIRS"));
+        await("health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("REPAIRS"));
     }
 
     private record UpstreamDamagedCluster(UpstreamCluster cluster) implements InconsistencyInjector.Cluster {
@@ -188,15 +191,15 @@ class BitRotTest {
     private void aReadOnTheWay(VstartCluster cluster, int primary) throws IOException {
         flip(cluster, primary, 0);
         assertReadsRight(0);
-        await("ceph log last 100 debug cluster", s -> s.contains("missing primary copy of"));
-        await("ceph pg ls-by-pool P", s -> s.contains("active+clean"));
+        await("log last 100 debug cluster", s -> s.contains("missing primary copy of"));
+        await("pg ls-by-pool P", s -> s.contains("active+clean"));
     }
 
     private void aReplica(VstartCluster cluster, String pg, int osd) throws IOException {
         flip(cluster, osd, 1);
         deepScrub(pg);
         await(
-                "ceph health detail",
+                "health detail",
                 s -> s.contains("OSD_SCRUB_ERRORS") && s.contains("pg " + pg + " is active+clean+inconsistent"));
         assertThat(run("rados", "list-inconsistent-pg", "P")).contains(pg);
         String link = run("ceph", "health", "detail").replaceFirst("(?s).*runbook: (\\S+)#osd_scrub_errors.*", "$1");
@@ -217,9 +220,9 @@ class BitRotTest {
                 .replace("object3", "nobodys");
         run(tool, "--data-path", data.toString(), spec, "set-bytes", contents(9).toString());
         cluster.vstart("start", "osd." + osd);
-        await("ceph pg ls-by-pool P", s -> s.contains("active+clean"));
+        await("pg ls-by-pool P", s -> s.contains("active+clean"));
         deepScrub(pg);
-        await("ceph health detail", s -> s.contains("OSD_SCRUB_ERRORS"));
+        await("health detail", s -> s.contains("OSD_SCRUB_ERRORS"));
         new RunbookEntry("PG_DAMAGED", shell).run(0, Map.of("PG", pg));
         awaitRepair(pg);
         assertReadsRight(2);
@@ -228,16 +231,16 @@ class BitRotTest {
     }
 
     private void awaitRepair(String pg) {
-        await("ceph health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("PG_DAMAGED"));
-        await("ceph pg ls-by-pool P", s -> s.contains("active+clean ") && !s.contains("scrubbing"));
+        await("health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("PG_DAMAGED"));
+        await("pg ls-by-pool P", s -> s.contains("active+clean ") && !s.contains("scrubbing"));
         deepScrub(pg);
         assertThat(run("ceph", "health", "detail")).doesNotContain("SCRUB_ERRORS", "PG_DAMAGED");
     }
 
     /** Runs a deep scrub and waits until it has ended. */
     private void deepScrub(String pg) {
-        String query = "ceph pg dump pgs --format=json";
-        String before = run(query.split(" "));
+        String query = "pg dump pgs --format=json";
+        String before = OurCeph.output(conf, query);
         String stamp = stamp(before);
         run("ceph", "pg", "deep-scrub", pg);
         await(query, s -> !stamp(s).equals(stamp) && !s.contains("scrubbing"));
@@ -291,6 +294,6 @@ class BitRotTest {
     }
 
     private String await(String command, Predicate<String> wanted) {
-        return Await.that("what is wanted of '" + command + "'", () -> run(command.split(" ")), wanted);
+        return Await.that("what is wanted of '" + command + "'", () -> OurCeph.output(conf, command), wanted);
     }
 }

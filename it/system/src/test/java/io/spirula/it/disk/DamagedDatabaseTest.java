@@ -182,7 +182,7 @@ class DamagedDatabaseTest {
     }
 
     private String await(String command, Predicate<String> wanted) {
-        return Await.that("what is wanted of 'ceph " + command + "'", () -> ceph(command), wanted);
+        return Await.that("what is wanted of 'ceph " + command + "'", () -> cluster.ceph(command), wanted);
     }
 
     private void awaitClean() {

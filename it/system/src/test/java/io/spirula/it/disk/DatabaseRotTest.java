@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
+import io.spirula.it.interop.OurCeph;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
@@ -44,6 +45,7 @@ class DatabaseRotTest {
     Path temp;
 
     private Shell shell = new Shell(Map.of());
+    private Path conf = Path.of("");
     private String pg = "";
 
     @BeforeAll
@@ -55,6 +57,7 @@ class DatabaseRotTest {
     void damageIsFoundReportedAndRepaired() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--auth", "none")) {
             shell = cluster.shell();
+            conf = cluster.conf();
             run("ceph", "osd", "pool", "create", "P", "1");
             run("ceph", "osd", "pool", "application", "enable", "P", "test");
             for (String object : SIZES.keySet()) {
@@ -102,7 +105,7 @@ class DatabaseRotTest {
         flip(database, ".sst", PAIR.getBytes(StandardCharsets.US_ASCII));
         assertReadsRight();
         await(
-                "ceph log last 100 debug cluster",
+                "log last 100 debug cluster",
                 log -> Stream.of("small", "eight")
                         .allMatch(o -> log.contains(":::" + o + ":head, will try copies on")));
         assertThat(run("ceph", "osd", "stat")).contains("3 up");
@@ -114,11 +117,11 @@ class DatabaseRotTest {
         flip(database.resolve(".."), "block", Files.readAllBytes(contents("replica-small")));
         flip(database.resolve(".."), "block", Files.readAllBytes(contents("replica-eight")));
         deepScrub();
-        await("ceph health detail", s -> s.contains("OSD_SCRUB_ERRORS"));
+        await("health detail", s -> s.contains("OSD_SCRUB_ERRORS"));
         assertThat(run("rados", "list-inconsistent-obj", pg))
                 .contains("replica-small", "replica-eight", "\"read_error\"");
         run("ceph", "pg", "repair", pg);
-        await("ceph health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("PG_DAMAGED"));
+        await("health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("PG_DAMAGED"));
         awaitClean();
         deepScrub();
         assertThat(run("ceph", "health", "detail")).doesNotContain("SCRUB_ERRORS", "PG_DAMAGED");
@@ -144,10 +147,10 @@ class DatabaseRotTest {
         cluster.vstart("start", "osd." + osd);
         awaitClean();
         deepScrub();
-        await("ceph health detail", s -> s.contains("OSD_SCRUB_ERRORS"));
+        await("health detail", s -> s.contains("OSD_SCRUB_ERRORS"));
         assertThat(run("rados", "list-inconsistent-obj", pg)).contains(object, "\"stat_error\"");
         run("ceph", "pg", "repair", pg);
-        await("ceph health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("PG_DAMAGED"));
+        await("health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("PG_DAMAGED"));
         awaitClean();
         deepScrub();
         assertThat(run("ceph", "health", "detail")).doesNotContain("SCRUB_ERRORS", "PG_DAMAGED");
@@ -161,7 +164,7 @@ class DatabaseRotTest {
         cluster.vstart("start", "osd." + osd);
         awaitClean();
         run("ceph", "pg", "scrub", pg); // lists the objects
-        await("ceph log last 100 debug cluster", log -> log.contains("this copy needs backfill"));
+        await("log last 100 debug cluster", log -> log.contains("this copy needs backfill"));
         awaitClean();
         deepScrub();
         assertThat(run("ceph", "health", "detail")).doesNotContain("SCRUB_ERRORS", "PG_DAMAGED");
@@ -174,7 +177,7 @@ class DatabaseRotTest {
             damaged.endsSaying("ceph-osd: the store in", "is damaged", "--mkfs", why);
         }
         assertReadsRight();
-        await("ceph osd stat", s -> s.contains("2 up"));
+        await("osd stat", s -> s.contains("2 up"));
         run("ceph", "osd", "destroy", number, "--yes-i-really-mean-it");
         run("rm", "-rf", cluster.directory().resolve("osd." + osd + "/store").toString());
         run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", number, "-c", conf, "--mkfs");
@@ -187,7 +190,7 @@ class DatabaseRotTest {
 
     private void awaitClean() {
         await(
-                "ceph -s",
+                "-s",
                 s -> s.contains("3 up")
                         && s.contains("active+clean")
                         && !s.contains("degraded")
@@ -196,8 +199,8 @@ class DatabaseRotTest {
 
     /** Runs a deep scrub and waits until it has ended. */
     private void deepScrub() {
-        String query = "ceph pg dump pgs --format=json";
-        String stamp = stamp(run(query.split(" ")));
+        String query = "pg dump pgs --format=json";
+        String stamp = stamp(OurCeph.output(conf, query));
         run("ceph", "pg", "deep-scrub", pg);
         await(query, s -> !stamp(s).equals(stamp) && !s.contains("scrubbing"));
     }
@@ -260,6 +263,6 @@ class DatabaseRotTest {
     }
 
     private String await(String command, Predicate<String> wanted) {
-        return Await.that("what is wanted of '" + command + "'", () -> run(command.split(" ")), wanted);
+        return Await.that("what is wanted of '" + command + "'", () -> OurCeph.output(conf, command), wanted);
     }
 }

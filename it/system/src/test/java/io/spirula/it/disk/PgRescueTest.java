@@ -17,7 +17,6 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import io.spirula.osd.store.extent.StoreFsck;
 import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
-import io.spirula.tools.ceph.CephCommand;
 import io.spirula.tools.objectstore.ObjectstoreTool;
 import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.ByteArrayOutputStream;
@@ -377,13 +376,7 @@ class PgRescueTest {
     }
 
     private String ceph(String command) {
-        String[] words = command.split(" ");
-        Map<String, String> environment = Map.of("CEPH_CONF", cluster.conf().toString());
-        return run(
-                        List.of(words),
-                        (out, err) -> CephCommand.run(words, environment, InputStream.nullInputStream(), out, err))
-                .ok()
-                .out();
+        return cluster.ceph(command);
     }
 
     private static Shell.Result run(List<String> words, ToIntBiFunction<PrintStream, PrintStream> program) {

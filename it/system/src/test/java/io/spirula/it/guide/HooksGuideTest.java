@@ -5,24 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.it.interop.OurCeph;
 import io.spirula.librados.EventPage;
 import io.spirula.librados.EventPosition;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.testing.InProcessCluster;
-import io.spirula.tools.ceph.CephCommand;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,14 +52,7 @@ class HooksGuideTest {
             for (String line : block.lines().toList()) {
                 List<String> words = new ArrayList<>(List.of(line.split(" ")));
                 assertThat(words.removeFirst()).isEqualTo("ceph");
-                words.addAll(0, List.of("-c", conf.toString()));
-                ByteArrayOutputStream said = new ByteArrayOutputStream();
-                try (PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8)) {
-                    assertThat(CephCommand.run(
-                                    words.toArray(String[]::new), Map.of(), InputStream.nullInputStream(), out, out))
-                            .as(line + ": " + said.toString(StandardCharsets.UTF_8))
-                            .isZero();
-                }
+                OurCeph.run(conf, words.toArray(String[]::new)).ok();
             }
         }
     }

@@ -26,38 +26,40 @@ class BackoffTest {
     private static final int OBJECTS = 100;
     private static final String UPSTREAM_RADOS = "/usr/bin/rados";
 
-    private static void createPools(Shell shell, String ceph) {
+    private static void createPools(Path conf) {
         for (String[] pool : new String[][] {{"stuck", "3", "3"}, {"fine", "2", "1"}}) {
-            shell.run(ceph, "osd", "pool", "create", pool[0], "4", "4").ok();
-            shell.run(ceph, "osd", "pool", "set", pool[0], "size", pool[1]).ok();
-            shell.run(ceph, "osd", "pool", "set", pool[0], "min_size", pool[2]).ok();
+            OurCeph.run(conf, "osd", "pool", "create", pool[0], "4", "4").ok();
+            OurCeph.run(conf, "osd", "pool", "set", pool[0], "size", pool[1]).ok();
+            OurCeph.run(conf, "osd", "pool", "set", pool[0], "min_size", pool[2])
+                    .ok();
         }
-        await(shell, ceph, "active\\+clean", "peering|undersized|creating");
+        await(conf, "active\\+clean", "peering|undersized|creating");
     }
 
     /** Waits until the states of the placement groups match {@code wanted} and do not match {@code unwanted}. */
-    private static void await(Shell shell, String ceph, String wanted, String unwanted) {
+    private static void await(Path conf, String wanted, String unwanted) {
         Await.that(
-                wanted, () -> shell.run(ceph, "pg", "stat").ok().out(), out -> has(out, wanted) && !has(out, unwanted));
+                wanted,
+                () -> OurCeph.run(conf, "pg", "stat").ok().out(),
+                out -> has(out, wanted) && !has(out, unwanted));
     }
 
     private static boolean has(String text, String pattern) {
         return Pattern.compile(pattern).matcher(text).find();
     }
 
-    private static void awaitStuck(Shell shell, String ceph) {
-        await(shell, ceph, "undersized(\\+degraded)?\\+peered", "peering");
+    private static void awaitStuck(Path conf) {
+        await(conf, "undersized(\\+degraded)?\\+peered", "peering");
     }
 
     @Test
     void upstreamClientsGoOnWithWhatOurOsdsCanServe() throws Exception {
         UpstreamCeph.require();
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
-            String ceph = VstartCluster.BIN.resolve("ceph").toString();
             Shell shell = cluster.shell();
-            createPools(shell, ceph);
+            createPools(cluster.conf());
             cluster.kill("osd.2");
-            awaitStuck(shell, ceph);
+            awaitStuck(cluster.conf());
             Path program = Path.of("src/test/resources/interop/backoff.py").toAbsolutePath();
             List<String> command = new ArrayList<>(List.of(
                     "/usr/bin/python3", program.toString(), cluster.conf().toString(), "stuck", "fine", "sh", "-c"));
@@ -73,10 +75,10 @@ class BackoffTest {
         UpstreamCeph.require();
         try (UpstreamCluster cluster = UpstreamCluster.start(3, "")) {
             Shell shell = cluster.shell();
-            createPools(shell, "ceph");
+            createPools(cluster.conf());
             cluster.kill("osd.2");
             shell.run("ceph", "osd", "down", "osd.2").ok();
-            awaitStuck(shell, "ceph");
+            awaitStuck(cluster.conf());
             holdBackAndGoOn(
                     cluster.conf(),
                     () -> shell.run("ceph-osd", "-i", "2", "-c", cluster.conf().toString())
@@ -87,10 +89,9 @@ class BackoffTest {
     @Test
     void ourClientHoldsBackWhatOurOsdsAskItTo() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
-            String ceph = VstartCluster.BIN.resolve("ceph").toString();
-            createPools(cluster.shell(), ceph);
+            createPools(cluster.conf());
             cluster.kill("osd.2");
-            awaitStuck(cluster.shell(), ceph);
+            awaitStuck(cluster.conf());
             holdBackAndGoOn(cluster.conf(), () -> cluster.vstart("start", "osd.2"));
         }
     }

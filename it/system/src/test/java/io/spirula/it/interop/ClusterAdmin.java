@@ -3,17 +3,27 @@ package io.spirula.it.interop;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.types.PgId;
 import io.spirula.it.guide.RunbookEntry;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
-/** Administers a Spirula cluster with upstream Ceph's ceph and rados, and waits for the results. */
+/**
+ * Administers a Spirula cluster with upstream Ceph's ceph and rados, and waits for the results. Preparations and the
+ * queries of waits use {@link OurCeph}.
+ */
 final class ClusterAdmin {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern CLEAN = Pattern.compile("active\\+clean(\\+[a-z_]*scrub[a-z+]*)?");
 
     private final VstartCluster cluster;
 
@@ -43,17 +53,22 @@ final class ClusterAdmin {
 
     JsonNode json(String line) {
         try {
-            return JSON.readTree(ceph(line + " -f json"));
+            return JSON.readTree(cluster.ceph(line + " -f json"));
         } catch (JsonProcessingException e) {
             throw new AssertionError(line, e);
         }
     }
 
+    /** Sets an option in the monitors' configuration. */
+    void configure(String who, String option, Object value) {
+        cluster.ceph("config set " + who + " " + option + " " + value);
+    }
+
     /** Creates a pool with a number of placement groups and replicas. */
     void createPool(String name, int pgs, int size, int minSize) {
-        ceph("osd pool create " + name + " " + pgs + " " + pgs);
-        ceph("osd pool set " + name + " size " + size);
-        ceph("osd pool set " + name + " min_size " + minSize);
+        cluster.ceph("osd pool create " + name + " " + pgs + " " + pgs);
+        cluster.ceph("osd pool set " + name + " size " + size);
+        cluster.ceph("osd pool set " + name + " min_size " + minSize);
     }
 
     /** Returns the last reported states of the placement groups. A PG without a report is unknown. */
@@ -73,18 +88,39 @@ final class ClusterAdmin {
         Await.that(pg + " " + what, () -> state(pg), wanted);
     }
 
+    /** Waits until all placement groups are clean on the OSDs that the newest map gives them. */
     void awaitClean() {
-        Await.that(
-                "all clean and in place",
-                () -> states().values().toString(),
-                all -> all.replaceAll("active\\+clean(\\+[a-z_]*scrub[a-z+]*)?", "")
-                        .matches("[\\[\\], ]*"));
+        try (Rados rados = Rados.builder().conf(cluster.conf()).connect()) {
+            Await.that("all clean and in place", () -> unclean(RadosInternals.latestOsdMap(rados)), String::isEmpty);
+        }
+    }
+
+    private String unclean(OsdMap map) {
+        Map<String, JsonNode> reports = new TreeMap<>();
+        json("pg dump pgs_brief")
+                .path("pg_stats")
+                .forEach(pg -> reports.put(pg.path("pgid").asText(), pg));
+        StringJoiner found = new StringJoiner("\n");
+        map.pools().forEach((id, pool) -> {
+            for (int seed = 0; seed < pool.pgNum(); seed++) {
+                PgId pg = new PgId(id, seed);
+                JsonNode report = reports.remove(pg.toString());
+                if (report == null
+                        || !CLEAN.matcher(report.path("state").asText()).matches()
+                        || !report.path("acting")
+                                .equals(JSON.valueToTree(map.pgToUpActing(pg).up()))) {
+                    found.add(pg + ": " + report);
+                }
+            }
+        });
+        reports.keySet().forEach(pg -> found.add(pg + " is not in the map"));
+        return found.toString();
     }
 
     void awaitUp(int osd, boolean up) {
         Await.that(
                 "osd." + osd + (up ? " up" : " down"),
-                () -> ceph("osd dump"),
+                () -> cluster.ceph("osd dump"),
                 dump -> dump.matches("(?s).*\nosd\\." + osd + (up ? " up " : " down ") + ".*"));
     }
 

@@ -131,11 +131,11 @@ class ContainersTest {
     }
 
     /** Waits until the OSD map matches {@code wanted}. */
-    private static void await(Shell shell, String wanted) {
+    private static void await(ContainerCluster cluster, String wanted) {
         Await.that(
                 wanted,
                 PATIENCE,
-                () -> shell.run("ceph", "osd", "dump").ok().out(),
+                () -> OurCeph.output(cluster.conf(), "osd dump"),
                 Pattern.compile(wanted).asPredicate());
     }
 
@@ -156,9 +156,9 @@ class ContainersTest {
             cluster.cutOff("osd.1");
             shell.run("rados", "-p", "apart", "put", "while-cut-off", "/etc/hostname")
                     .ok();
-            await(shell, "osd\\.1 down +out");
+            await(cluster, "osd\\.1 down +out");
             cluster.rejoin("osd.1");
-            await(shell, "osd\\.1 up +in");
+            await(cluster, "osd\\.1 up +in");
             cluster.awaitHealthy(PATIENCE);
 
             cluster.pause("osd.2");

@@ -58,10 +58,10 @@ class LoadedClusterTest {
     }
 
     private static void logsAndMapsAreTrimmed(ClusterAdmin operator) {
-        operator.ceph("config set osd osd_target_pg_log_entries_per_osd 0");
-        operator.ceph("config set osd osd_min_pg_log_entries 5");
-        operator.ceph("config set osd osd_max_pg_log_entries 10");
-        operator.ceph("config set osd osd_pg_log_trim_min 1");
+        operator.configure("osd", "osd_target_pg_log_entries_per_osd", 0);
+        operator.configure("osd", "osd_min_pg_log_entries", 5);
+        operator.configure("osd", "osd_max_pg_log_entries", 10);
+        operator.configure("osd", "osd_pg_log_trim_min", 1);
         operator.writeObjects("resized", 100);
         Await.that(
                 "short logs",
@@ -73,9 +73,9 @@ class LoadedClusterTest {
                     return Integer.toString(longest);
                 },
                 longest -> Integer.parseInt(longest) <= 10);
-        operator.ceph("config set osd osd_beacon_report_interval 1");
-        operator.ceph("config set mon mon_min_osdmap_epochs 5");
-        operator.ceph("config set mon paxos_service_trim_min 1");
+        operator.configure("osd", "osd_beacon_report_interval", 1);
+        operator.configure("mon", "mon_min_osdmap_epochs", 5);
+        operator.configure("mon", "paxos_service_trim_min", 1);
         Await.that(
                 "few maps",
                 () -> {

@@ -65,8 +65,9 @@ class MonitorKillTest {
                             .as("%s on %s", key, NAMES[rank])
                             .isEqualTo(key);
                 }
+                String crush = onMonitor(cluster, rank, "osd", "crush", "dump");
                 for (int round = 0; round < rounds; round++) {
-                    assertThat(onMonitor(cluster, rank, "osd", "crush", "dump")).contains("\"rack" + round + "\"");
+                    assertThat(crush).contains("\"rack" + round + "\"");
                 }
             }
         }
@@ -91,11 +92,7 @@ class MonitorKillTest {
     }
 
     private static JsonNode status(VstartCluster cluster) throws Exception {
-        return new ObjectMapper()
-                .readTree(cluster.shell()
-                        .run("ceph", "quorum_status", "--format", "json")
-                        .ok()
-                        .out());
+        return new ObjectMapper().readTree(cluster.ceph("quorum_status --format json"));
     }
 
     private static String leader(VstartCluster cluster) throws Exception {

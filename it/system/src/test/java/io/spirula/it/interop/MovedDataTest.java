@@ -89,8 +89,8 @@ class MovedDataTest {
             ClusterAdmin operator = new ClusterAdmin(cluster);
             operator.ceph("balancer off"); // The balancer would move placement groups automatically.
             operator.ceph("osd set-require-min-compat-client luminous");
-            operator.ceph("config set mgr target_max_misplaced_ratio 1");
-            operator.ceph("config set global mgr_stats_period 1");
+            operator.configure("mgr", "target_max_misplaced_ratio", 1);
+            operator.configure("global", "mgr_stats_period", 1);
             operator.createPool(POOL, 16, 2, 1);
             operator.awaitClean();
             VerifiedWriteLoad load = new VerifiedWriteLoad(operator, POOL);

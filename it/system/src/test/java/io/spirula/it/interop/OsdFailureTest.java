@@ -91,10 +91,7 @@ class OsdFailureTest {
     }
 
     private static String ceph(VstartCluster cluster, String... words) {
-        String[] command = new String[words.length + 1];
-        command[0] = VstartCluster.BIN.resolve("ceph").toString();
-        System.arraycopy(words, 0, command, 1, words.length);
-        return cluster.shell().run(command).ok().out();
+        return OurCeph.run(cluster.conf(), words).ok().out();
     }
 
     private static void await(VstartCluster cluster, int osd, String up, String in) {

@@ -55,9 +55,9 @@ class RecoveryLimitsTest {
         operator.createPool("scans", 8, 2, 1);
         operator.ceph("osd pool set scans recovery_priority 7");
         for (String limit : List.of("osd_min_pg_log_entries", "osd_max_pg_log_entries", "osd_pg_log_trim_min")) {
-            operator.ceph("config set osd " + limit + " 1");
+            operator.configure("osd", limit, 1);
         }
-        operator.ceph("config set osd osd_target_pg_log_entries_per_osd 0");
+        operator.configure("osd", "osd_target_pg_log_entries_per_osd", 0);
         operator.writeObjects("scans", OBJECTS);
     }
 
@@ -106,7 +106,8 @@ class RecoveryLimitsTest {
             OptionChangeMethod.CONFIG_SET.set(operator, "osd_recovery_sleep", "600");
             OptionChangeMethod.CONFIG_SET.set(operator, "osd_max_backfills", "1");
             operator.ceph("osd out 3");
-            Await.that("copying", () -> operator.ceph("pg stat"), s -> s.matches(MOVING));
+            Await.that("copying", () -> cluster.ceph("pg stat"), s -> s.matches(MOVING));
+            awaitPeered(operator);
             placesAndPriorities(operator);
             progress(operator);
             OptionChangeMethod.CONFIG_SET.set(operator, "osd_recovery_sleep", "0");
@@ -122,8 +123,11 @@ class RecoveryLimitsTest {
                 way.set(operator, "osd_recovery_sleep", "600");
                 operator.ceph(in ? "osd out 3" : "osd in 3");
                 in = !in;
-                Await.that("copying", () -> operator.ceph("pg stat"), s -> s.matches(MOVING));
-                assertThat(operator.json("config show osd.1").toString()).contains("600.000000");
+                Await.that("copying", () -> cluster.ceph("pg stat"), s -> s.matches(MOVING));
+                Await.that(
+                        "the option reported",
+                        () -> cluster.ceph("config show osd.1 -f json"),
+                        s -> s.contains("600.000000"));
                 way.set(operator, "osd_recovery_sleep", "0");
                 operator.awaitClean();
             }
@@ -136,6 +140,14 @@ class RecoveryLimitsTest {
             operator.verifyObjects("logs");
             operator.verifyObjects("scans");
         }
+    }
+
+    /** Waits until the placement groups have reported that they peered, and some of each pool wait for a place. */
+    private static void awaitPeered(ClusterAdmin operator) {
+        Await.that(
+                "peered",
+                () -> operator.states().toString(),
+                s -> s.contains("recovery_wait") && s.contains("backfill_wait") && !s.contains("peering"));
     }
 
     private static void placesAndPriorities(ClusterAdmin operator) {

@@ -29,7 +29,7 @@ public final class Shell {
     }
 
     /** Ends a program that hangs. Some scripts take a minute alone, and share the processors with other tests. */
-    private static final Duration DEADLINE = Duration.ofMinutes(5);
+    static final Duration DEADLINE = Duration.ofMinutes(5);
 
     private final Map<String, String> environment;
     private final UpstreamRelease release;

@@ -49,14 +49,14 @@ class StuckPgsTest {
             createPool(operator, 2, "reverted", 1, "0 1");
             createPool(operator, 3, "deleted", 1, "0 1");
             createPool(operator, 4, "small", 2, "0 1");
-            operator.ceph("config set osd osd_min_pg_log_entries 1");
-            operator.ceph("config set osd osd_max_pg_log_entries 1");
-            operator.ceph("config set osd osd_pg_log_trim_min 1");
-            operator.ceph("config set osd osd_target_pg_log_entries_per_osd 0");
+            operator.configure("osd", "osd_min_pg_log_entries", 1);
+            operator.configure("osd", "osd_max_pg_log_entries", 1);
+            operator.configure("osd", "osd_pg_log_trim_min", 1);
+            operator.configure("osd", "osd_target_pg_log_entries_per_osd", 0);
             createPool(operator, 5, "copied", 1, "2 3");
             operator.writeObjects("copied", 60);
-            operator.ceph("config set osd osd_min_pg_log_entries 1000");
-            operator.ceph("config set osd osd_max_pg_log_entries 1000");
+            operator.configure("osd", "osd_min_pg_log_entries", 1000);
+            operator.configure("osd", "osd_max_pg_log_entries", 1000);
             for (String pool : new String[] {"down", "reverted", "deleted", "small"}) {
                 put(operator, pool, "object", "old");
             }

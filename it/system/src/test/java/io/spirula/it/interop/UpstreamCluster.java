@@ -171,13 +171,13 @@ public final class UpstreamCluster implements AutoCloseable {
             String uuid = UUID.randomUUID().toString();
             String id = Integer.toString(i);
             Files.createDirectories(directory.resolve("osd." + i));
-            run("ceph", "osd", "new", uuid, id);
+            OurCeph.run(conf(), "osd", "new", uuid, id).ok();
             run("ceph-osd", "-i", id, "--mkfs", "--osd-uuid", uuid);
             run("ceph-osd", "-i", id);
         }
         Await.that(
                 "all upstream OSDs up",
-                () -> shell.run("ceph", "osd", "stat", "-f", "json").ok().out(),
+                () -> OurCeph.output(conf(), "osd stat -f json"),
                 stat -> stat.contains("\"num_up_osds\":" + osds));
     }
 

@@ -69,22 +69,19 @@ public final class VstartCluster implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(BIN.resolve("vstart").toString()));
         command.addAll(List.of(words));
         command.addAll(List.of("--dir", directory.toString()));
-        if (words[0].equals("stop")) {
-            return inThisJvm(command).ok();
-        }
+
         String options = "--osd_class=ssd --ms_bind_port_min=%d --ms_bind_port_max=%d"
                 .formatted(firstDaemonPort, firstDaemonPort + DAEMON_PORTS - 1);
-        return new Shell(Map.of("CEPH_ARGS", (options + " " + daemonOptions).strip()))
-                .run(command)
-                .ok();
+        Map<String, String> environment = Map.of("CEPH_ARGS", (options + " " + daemonOptions).strip());
+        return (Files.exists(conf()) ? inThisJvm(command, environment) : new Shell(environment).run(command)).ok();
     }
 
-    /** Runs a command line of vstart that starts no daemon, without the cost of another JVM. */
-    private static Shell.Result inThisJvm(List<String> command) {
+    /** Runs a command line of vstart that creates no store, without the cost of another JVM. */
+    private static Shell.Result inThisJvm(List<String> command, Map<String, String> environment) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream output = new PrintStream(said, true, StandardCharsets.UTF_8);
         String[] arguments = command.stream().skip(1).toArray(String[]::new);
-        int code = Vstart.run(arguments, Map.of(), BIN.resolve(".."), output, output);
+        int code = Vstart.run(arguments, environment, BIN.resolve("..").normalize(), output, output);
         return new Shell.Result(command, code, said.toString(StandardCharsets.UTF_8), "");
     }
 
@@ -99,6 +96,11 @@ public final class VstartCluster implements AutoCloseable {
     /** Returns a shell whose programs use this cluster through CEPH_CONF. */
     public Shell shell() {
         return shell;
+    }
+
+    /** Runs a command of {@link OurCeph}, which must succeed, and returns its output. */
+    public String ceph(String line) {
+        return OurCeph.output(conf(), line);
     }
 
     /** Kills daemons, like a power failure. */
@@ -120,7 +122,7 @@ public final class VstartCluster implements AutoCloseable {
     @Override
     public void close() {
         if (Files.exists(directory.resolve("ceph.conf"))) {
-            inThisJvm(List.of("vstart", "destroy", "--dir", directory.toString()));
+            inThisJvm(List.of("vstart", "destroy", "--dir", directory.toString()), Map.of());
         }
         try {
             if (!Files.exists(directory.resolve("ceph.conf"))) {

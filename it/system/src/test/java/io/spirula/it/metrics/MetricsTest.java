@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.config.HostName;
 import io.spirula.it.interop.Await;
+import io.spirula.it.interop.OurCeph;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
@@ -172,10 +173,7 @@ class MetricsTest {
     }
 
     private static String ceph(VstartCluster cluster, String... words) {
-        List<String> command =
-                new ArrayList<>(List.of(VstartCluster.BIN.resolve("ceph").toString()));
-        command.addAll(List.of(words));
-        return cluster.shell().run(command).ok().out();
+        return OurCeph.run(cluster.conf(), words).ok().out();
     }
 
     private static void rados(VstartCluster cluster, String kind) {

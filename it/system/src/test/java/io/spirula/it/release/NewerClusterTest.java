@@ -10,6 +10,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.PgId;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
+import io.spirula.it.interop.OurCeph;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
@@ -20,15 +21,9 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import io.spirula.testing.FreePorts;
-import io.spirula.tools.ceph.CephCommand;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -63,15 +58,7 @@ class NewerClusterTest {
 
     /** Runs Spirula's {@code ceph} in this process. */
     private static String ceph(String words) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        int code = CephCommand.run(
-                words.split(" "),
-                Map.of("CEPH_CONF", cluster.conf().toString()),
-                InputStream.nullInputStream(),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                System.err);
-        assertThat(code).as(words).isZero();
-        return out.toString(StandardCharsets.UTF_8);
+        return OurCeph.output(cluster.conf(), words);
     }
 
     private static OsdMap newestMap() {

@@ -4,25 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.it.interop.OurCeph;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.it.tier.UpstreamRelease;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
-import io.spirula.tools.ceph.CephCommand;
 import java.io.BufferedReader;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,11 +59,8 @@ class RbdImagesTest {
     }
 
     private static String ceph(String conf, String... words) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
-        String[] all = Stream.concat(Stream.of("-c", conf), Stream.of(words)).toArray(String[]::new);
-        int code = CephCommand.run(all, Map.of(), InputStream.nullInputStream(), print, print);
-        return code + ": " + out.toString(StandardCharsets.UTF_8).strip();
+        Shell.Result result = OurCeph.run(Path.of(conf), words);
+        return result.code() + ": " + (result.out() + result.err()).strip();
     }
 
     @Test
