@@ -15,7 +15,7 @@
     <module.name>io.spirula.simulator</module.name>
     <javadoc.sources>simulator/*</javadoc.sources>
     <!-- The simulations need the optimizing compiler. It inlines as little as in the daemons, see launch.sh. -->
-    <test.jvm.extra>-XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
+    <test.jvm.extra>-Xmx3g -XX:+UseCompactObjectHeaders -XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
   </properties>
 
   <dependencies>
@@ -31,12 +31,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <!-- Separate JVMs and not threads, because some tests measure the heap or collect the log. -->
-        <configuration><forkCount>2</forkCount></configuration>
-      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

@@ -7,6 +7,7 @@ import io.spirula.simulator.nemesis.Nemesis;
 import io.spirula.simulator.nemesis.NemesisCatalog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -200,10 +201,14 @@ class SimulatorTest {
      * @param firstSeed a seed that reached the case when the test was written
      */
     private static void runUntilLogged(String line, long firstSeed, String options) {
-        boolean isReached = LongStream.range(firstSeed, firstSeed + SEARCHED_SEEDS)
-                .anyMatch(seed -> LoggedLines.during(() -> run(seed, settings(options))).stream()
-                        .anyMatch(logged -> logged.contains(line)));
-        assertThat(isReached).as("a run with '%s' logs '%s'", options, line).isTrue();
+        OptionalLong found = LongStream.range(firstSeed, firstSeed + SEARCHED_SEEDS)
+                .filter(seed -> LoggedLines.during(() -> run(seed, settings(options))).stream()
+                        .anyMatch(logged -> logged.contains(line)))
+                .findFirst();
+        assertThat(found).as("a run with '%s' logs '%s'", options, line).isPresent();
+        if (found.getAsLong() != firstSeed) {
+            System.out.printf("The search for '%s' would be shorter from seed %d.%n", line, found.getAsLong());
+        }
     }
 
     private static RunSettings settings(String options) {
