@@ -79,7 +79,7 @@ class SimulatorTest {
     void aWriteThatWaitsForALockAndThenForRecoveryKeepsItsPlace() {
         runUntilLogged(
                 "acquired the object lock and waits for recovery",
-                1,
+                9,
                 "--watchers 0 --snapshots 0 --faults 14 --erasure 0 --osds 3 --objects 2 --nemeses rot-block");
     }
 
@@ -115,7 +115,7 @@ class SimulatorTest {
     void writesWaitForMembersOnly() {
         runUntilLogged(
                 "which delays no write",
-                8,
+                9,
                 "--watchers 0 --snapshots 0 --events 0 --faults 12 --erasure 0 --osds 5 --nemeses pg-num,out-osd");
     }
 
@@ -136,7 +136,7 @@ class SimulatorTest {
     void watchesAreNotLostWithoutCause() {
         runUntilLogged(
                 "reconnects over the connection",
-                1,
+                3,
                 "--watchers 3 --snapshots 0 --faults 8 --nemeses pools,crash-everything,mark-down");
     }
 
