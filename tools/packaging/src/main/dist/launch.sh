@@ -35,7 +35,9 @@ prepare_jvm_environment "$home $*"
 options="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:-UsePerfData"
 options="$options -Dio.netty.leakDetection.level=disabled -Dio.netty.machineId=02:00:00:00:00:00:00:01 -Dio.netty.noPreferDirect=false"
 options="$options -Dio.netty.jfr.enabled=false"
-options="$options -Dhttp.maxConnections=65" # By default, an import could reuse only five of its connections.
+case $cache in # These two run imports, which by default could reuse only five of their connections.
+  radosgw-admin | radosgw-standalone) options="$options -Dhttp.maxConnections=65" ;;
+esac
 export ROCKSDB_MUSL_LIBC=false # lib/native is for glibc. RocksDB would start a shell to find that out.
 lazy="-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:Tier3InvocationThreshold=1500"
 lazy="$lazy -XX:Tier3MinInvocationThreshold=700 -XX:Tier3CompileThreshold=8000"

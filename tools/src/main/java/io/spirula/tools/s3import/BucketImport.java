@@ -43,6 +43,7 @@ final class BucketImport {
 
     private final ImportContext context;
     private final ImportReport report;
+    private final ImportLock lock;
     private final String sourceBucket;
     private final boolean isVersioned;
     private final SourceListing listing;
@@ -59,6 +60,7 @@ final class BucketImport {
     BucketImport(ImportContext context, ImportReport report, ImportLock lock, String sourceBucket, String name) {
         this.context = context;
         this.report = report;
+        this.lock = lock;
         this.sourceBucket = sourceBucket;
         ConfigurationImport configurations = new ConfigurationImport(context, report, sourceBucket);
         isVersioned = configurations.isSourceVersioned();
@@ -66,7 +68,7 @@ final class BucketImport {
                 context.source(), sourceBucket, context.options().prefix(), isVersioned);
         listing.requireAvailable();
         Bucket found = findOrCreate(name);
-        lock.acquire(found, report);
+        lock.acquire(found);
         requireSameSource(found);
         suspendLifecycle(found, true);
         bucket = configurations.applyTo(found);
@@ -116,9 +118,11 @@ final class BucketImport {
         try {
             abortUploads();
             copyAll();
+            requireLock();
             abortUploads();
             report.requireRunning();
             verification.run(sourceBucket, isVersioned);
+            requireLock();
         } catch (RuntimeException e) {
             if (bucket.document(LifecycleConfiguration.DOCUMENT) != null) {
                 report.warning("lifecycle", "the rules stay suspended until a run reaches the end of the bucket");
@@ -126,6 +130,13 @@ final class BucketImport {
             throw e;
         }
         suspendLifecycle(bucket, false);
+    }
+
+    /** An import that has lost the lock must neither abort its successor's uploads nor resume the lifecycle rules. */
+    private void requireLock() {
+        if (!lock.renew()) {
+            report.requireRunning();
+        }
     }
 
     private void copyAll() {

@@ -1,43 +1,106 @@
 package io.spirula.tools.s3import;
 
+import io.spirula.common.env.Clock;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.NamedDocumentStore;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a process run one import of a bucket at a time. Inside a gateway, an import outlives its killed command by some
- * seconds, in which it would compete with the next run for the same versions and uploads.
+ * Lets one import of a bucket run at a time, among all processes that share the store. The lock is a document among the
+ * bucket's settings, which its holder keeps changing. Another import takes over a lock that it has seen unchanged for a
+ * while, so the clocks of the hosts need not agree. An import that has lost its lock stops.
  */
 final class ImportLock implements AutoCloseable {
+    private static final String NAME = "lock";
+    private static final int RENEWAL_SECONDS = 3;
+    private static final Duration ABANDONED = Duration.ofSeconds(20);
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
-    /** The held locks by the ids of their buckets. */
-    private static final Map<String, ImportLock> HELD = new ConcurrentHashMap<>();
+    private static final Duration PAUSE = Duration.ofMillis(250);
 
-    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    /** The lock's document as this import has last written it. */
+    private record Held(NamedDocumentStore settings, String token) {}
 
-    /** Waits for the bucket's other imports. Throws {@link CancellationException} if one does not end in time. */
-    void acquire(Bucket bucket, ImportReport report) {
-        for (ImportLock other = HELD.putIfAbsent(bucket.id(), this);
-                other != null;
-                other = HELD.putIfAbsent(bucket.id(), this)) {
-            report.note("waiting for another import of the bucket to end");
-            if (!other.released
-                    .copy()
-                    .completeOnTimeout(false, WAIT_MAX.toSeconds(), TimeUnit.SECONDS)
-                    .join()) {
+    private final ImportContext context;
+    private final ImportReport report;
+
+    /** The renewals have their own thread, because the one that prints the progress may block. */
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(S3Import.THREADS);
+
+    private @Nullable Held held;
+
+    ImportLock(ImportContext context, ImportReport report) {
+        this.context = context;
+        this.report = report;
+    }
+
+    /**
+     * Waits for the bucket's other imports, and takes the lock.
+     *
+     * @throws CancellationException if another import does not end in time
+     */
+    synchronized void acquire(Bucket bucket) {
+        NamedDocumentStore settings = context.gateway().settings(bucket);
+        Clock clock = context.gateway().clock();
+        long startNanos = clock.nanoTime();
+        long changedNanos = startNanos;
+        String seen = null;
+        for (int round = 0; ; round++) {
+            long nowNanos = clock.nanoTime();
+            String token = context.await(() -> settings.find(ConfigurationImport.KIND, NAME));
+            if (!Objects.equals(token, seen)) {
+                seen = token;
+                changedNanos = clock.nanoTime();
+            }
+            if ((token == null || nowNanos - changedNanos > ABANDONED.toNanos()) && take(settings, token)) {
+                break;
+            }
+            if (nowNanos - startNanos > WAIT_MAX.toNanos()) {
                 throw new CancellationException("another import of the bucket is running");
             }
+            if (round == 0) {
+                report.note("waiting for another import of the bucket to end");
+            }
+            LockSupport.parkNanos(PAUSE.toNanos());
             report.requireRunning();
         }
+        // A renewal reports its own failure, and the timer's shutdown ends the renewals.
+        var _ = timer.scheduleWithFixedDelay(this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private boolean take(NamedDocumentStore settings, @Nullable String before) {
+        String token = context.gateway().uniqueName();
+        boolean taken = context.await(() -> settings.replace(ConfigurationImport.KIND, NAME, before, token));
+        held = taken ? new Held(settings, token) : null;
+        return taken;
+    }
+
+    /** Renews the lock. Returns false, and {@linkplain ImportReport#stop stops the import}, if that fails. */
+    synchronized boolean renew() {
+        try {
+            if (held != null && take(held.settings, held.token)) {
+                return true;
+            }
+            report.stop(new CancellationException("another import has taken over the bucket"));
+        } catch (RuntimeException e) {
+            report.stop(e);
+        }
+        return false;
     }
 
     @Override
-    public void close() {
-        HELD.values().remove(this);
-        released.complete(true);
+    public synchronized void close() {
+        timer.shutdown();
+        Held last = held;
+        held = null;
+        if (last != null) {
+            context.await(() -> last.settings.replace(ConfigurationImport.KIND, NAME, last.token, null));
+        }
     }
 }

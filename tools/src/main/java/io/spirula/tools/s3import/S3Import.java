@@ -93,7 +93,7 @@ public final class S3Import implements AutoCloseable {
         ImportReport report = new ImportReport(name, err);
         ScheduledFuture<?> progress =
                 timer.scheduleWithFixedDelay(report::progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
-        try (ImportLock lock = new ImportLock()) {
+        try (ImportLock lock = new ImportLock(context, report)) {
             BucketImport bucket = new BucketImport(context, report, lock, sourceBucket, name);
             hasBegun = true;
             bucket.run();

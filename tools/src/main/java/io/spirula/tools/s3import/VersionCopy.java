@@ -150,7 +150,7 @@ final class VersionCopy {
                     verified,
                     version.etag(),
                     known.key());
-            return context.await(() -> objects.put(key, draft, body, _ -> {}));
+            return context.awaitTransfer(() -> objects.put(key, draft, body, _ -> {}));
         }
     }
 
@@ -226,7 +226,7 @@ final class VersionCopy {
                         : SourceException.permanent("the source returns another range than it was asked for");
             }
             SourceBody body = new SourceBody(context, report, answer.body(), length, checksums.keySet());
-            return context.await(() ->
+            return context.awaitTransfer(() ->
                     objects.uploads().putPart(key, upload, part.number, length, body, dataKey, _ -> body.checksums()));
         } catch (SourceException e) {
             throw part.original && (e.isUnsupported() || e.status() == 400 || e.status() == 416)
