@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
@@ -58,6 +59,9 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
             + " object-src 'none'; frame-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self';"
             + " require-trusted-types-for 'script'";
 
+    /** The ETags of the files that have been read, by their paths. The class path bounds their number. */
+    private static final Map<String, String> TAGS = new ConcurrentHashMap<>();
+
     @Override
     public HttpServerResponse handle(HttpServerRequest request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
@@ -72,14 +76,26 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
                     .with("Cache-Control", "no-store");
         }
         String type = TYPES.get(path.substring(path.lastIndexOf('.') + 1));
+        String cached = request.header("If-None-Match");
+        if (type != null && cached != null && cached.equals(TAGS.get(path))) {
+            return new HttpServerResponse(304, headers(type, cached), new byte[0]);
+        }
         byte[] content = type != null && NAME.matcher(path).matches() ? read(path) : null;
         if (type == null || content == null) {
             return HttpServerResponse.error(404, "not_found", "there is no " + path);
         }
+        String tag = TAGS.computeIfAbsent(path, _ -> tag(content));
+        return new HttpServerResponse(tag.equals(cached) ? 304 : 200, headers(type, tag), content);
+    }
+
+    private static String tag(byte[] content) {
         CRC32 checksum = new CRC32();
         checksum.update(content);
-        String tag = "\"" + content.length + "-" + checksum.getValue() + "\"";
-        Map<String, String> headers = Map.of(
+        return "\"" + content.length + "-" + checksum.getValue() + "\"";
+    }
+
+    private static Map<String, String> headers(String type, String tag) {
+        return Map.of(
                 "Content-Type",
                 type,
                 "Content-Security-Policy",
@@ -92,7 +108,6 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
                 "no-cache",
                 "ETag",
                 tag);
-        return new HttpServerResponse(tag.equals(request.header("If-None-Match")) ? 304 : 200, headers, content);
     }
 
     private static byte @Nullable [] read(String path) {

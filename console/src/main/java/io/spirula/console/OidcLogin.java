@@ -11,12 +11,9 @@ import io.spirula.common.oidc.OidcException;
 import io.spirula.common.oidc.OidcIssuer;
 import io.spirula.common.oidc.OidcTransport;
 import java.net.URI;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +30,7 @@ public final class OidcLogin implements HttpServer.Handler {
 
     private static final Logger LOG = LoggerFactory.getLogger(OidcLogin.class);
 
-    private static final Pattern TICKET = Pattern.compile("(?:^|;\\s*)oidc_ticket=([^;]*)");
+    private static final String COOKIE = "oidc_ticket";
 
     /** The server's side of a login. Its methods may block. */
     public interface Sessions {
@@ -113,17 +110,12 @@ public final class OidcLogin implements HttpServer.Handler {
     private HttpServerResponse start(HttpServerRequest request, AuthorizationCodeFlow flow) {
         String ticket = flow.newTicket();
         URI callback = callback(request, flow.client());
-        String cookie = "oidc_ticket=%s; Path=%s; Max-Age=%s; HttpOnly; SameSite=Lax"
-                .formatted(ticket, PATH, AuthorizationCodeFlow.TICKET_LIFETIME.toSeconds());
+        String cookie = "%s=%s; Path=%s; Max-Age=%s; HttpOnly; SameSite=Lax"
+                .formatted(COOKIE, ticket, PATH, AuthorizationCodeFlow.TICKET_LIFETIME.toSeconds());
         return redirect(flow.start(ticket, callback).join()).with("Set-Cookie", secured(cookie, callback));
     }
 
     private HttpServerResponse finish(HttpServerRequest request, AuthorizationCodeFlow flow) {
-        // A page on another port of this host can add a second cookie, and then neither counts.
-        List<String> tickets = TICKET.matcher(Objects.requireNonNullElse(request.header("Cookie"), ""))
-                .results()
-                .map(cookie -> cookie.group(1))
-                .toList();
         Map<String, String> answer;
         try {
             answer = HttpServerRequest.parameters(request.query());
@@ -131,8 +123,8 @@ public final class OidcLogin implements HttpServer.Handler {
             throw OidcException.invalid("The provider's answer is not correctly encoded.");
         }
         URI callback = callback(request, flow.client());
-        AuthorizationCodeFlow.Login login = flow.finish(tickets.size() == 1 ? tickets.getFirst() : "", callback, answer)
-                .join();
+        AuthorizationCodeFlow.Login login =
+                flow.finish(request.cookie(COOKIE), callback, answer).join();
         return redirect("/").with("Set-Cookie", secured(sessions.open(request, flow.client(), login), callback));
     }
 

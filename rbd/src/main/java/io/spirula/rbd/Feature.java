@@ -2,6 +2,7 @@ package io.spirula.rbd;
 
 import io.spirula.rbd.internal.ImageView;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -49,12 +50,9 @@ public enum Feature {
 
     static Set<Feature> ofMask(long mask) {
         Set<Feature> features = EnumSet.allOf(Feature.class);
-        features.removeIf(feature -> (mask & feature.mask()) == 0);
+        List<String> names = ImageView.featureNames(mask);
+        features.removeIf(feature -> !names.contains(feature.toString()));
         return features;
-    }
-
-    long mask() {
-        return 1L << bit;
     }
 
     /** {@return Ceph's name of the feature, such as {@code exclusive-lock}} */

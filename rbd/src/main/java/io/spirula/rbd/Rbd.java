@@ -17,6 +17,7 @@ import io.spirula.rbd.internal.ImageDirectory;
 import io.spirula.rbd.internal.ImageHeader;
 import io.spirula.rbd.internal.ImageLayout;
 import io.spirula.rbd.internal.ImageRemoval;
+import io.spirula.rbd.internal.ImageView;
 import io.spirula.rbd.internal.OpenImage;
 import io.spirula.rbd.internal.QueryLimit;
 import io.spirula.rbd.internal.RbdPoolNamespace;
@@ -135,7 +136,7 @@ public final class Rbd {
 
     private ImageCreation creation(String name, ImageOptions options) {
         ImageLayout layout = ImageLayout.of(options.objectSize(), options.stripeUnit(), options.stripeCount());
-        long features = options.features().stream().mapToLong(Feature::mask).sum();
+        long features = ImageView.featureMask(options.features());
         return new ImageCreation(pool, Arguments.name(name), layout, features, options.dataPool());
     }
 

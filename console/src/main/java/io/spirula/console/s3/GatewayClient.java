@@ -1,5 +1,6 @@
 package io.spirula.console.s3;
 
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.BodyPipe;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.aws.AwsRequestSigner;
@@ -76,7 +77,7 @@ final class GatewayClient implements AutoCloseable {
         new AwsRequestSigner(caller.credentials(), REGION, isIam ? "iam" : "s3")
                 .sign(request.method(), uri, request.headers(), hash, clock.now())
                 .forEach((name, value) -> {
-                    ProxyException.require(value.matches("[ -~]*"), "the header " + name + " is not printable ASCII");
+                    ApiError.require(value.matches("[ -~]*"), "the header " + name + " is not printable ASCII");
                     signed.header(name, value);
                 });
         return await(
@@ -86,7 +87,7 @@ final class GatewayClient implements AutoCloseable {
 
     private static long length(HttpServerRequest request) {
         if (request.header("Transfer-Encoding") != null) {
-            throw new ProxyException(411, "length_required", "an upload needs the header Content-Length");
+            throw new ApiError(411, "length_required", "an upload needs the header Content-Length");
         }
         return Long.parseLong(Objects.requireNonNullElse(request.header("Content-Length"), "0"));
     }

@@ -1,15 +1,14 @@
 package io.spirula.console.s3;
 
+import io.spirula.common.aws.EndpointUrl;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.util.Locale;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -31,16 +30,10 @@ public record GatewayEndpoint(
      * @throws IllegalArgumentException if the text is not an HTTP or HTTPS URL with only a host and a port
      */
     public static URI parseUrl(String text) {
-        String problem = "the URL of a gateway has the form http://HOST[:PORT] or https://HOST[:PORT]";
-        try {
-            URI url = new URI(text.replaceFirst("/$", "").toLowerCase(Locale.ROOT));
-            if (url.toString().matches("https?://[^/?#@]+") && url.getHost() != null && url.getPort() <= 65_535) {
-                return url;
-            }
-            throw new IllegalArgumentException(problem);
-        } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(problem, e);
-        }
+        return EndpointUrl.parse(text)
+                .filter(url -> url.getHost() != null) // The JDK's HTTP client needs it.
+                .orElseThrow(
+                        () -> new IllegalArgumentException("the URL of a gateway has the form " + EndpointUrl.FORM));
     }
 
     /**

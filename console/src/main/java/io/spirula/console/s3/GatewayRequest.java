@@ -1,7 +1,8 @@
 package io.spirula.console.s3;
 
-import static io.spirula.console.s3.ProxyException.require;
+import static io.spirula.common.admin.http.ApiError.require;
 
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.aws.AwsRequestSigner;
 import java.nio.charset.StandardCharsets;
@@ -115,7 +116,7 @@ record GatewayRequest(
         try {
             return HttpServerRequest.parameters(query);
         } catch (IllegalArgumentException e) {
-            throw ProxyException.badRequest("the query is not correctly encoded");
+            throw ApiError.badRequest("the query is not correctly encoded");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.spirula.console.s3;
 
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.HttpServerRequest;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +61,9 @@ public record ProxyRoute(String path, List<String> methods, String summary, List
         ProxyRoute route = ALL.stream()
                 .filter(each -> each.path.equals(request.path()))
                 .findFirst()
-                .orElseThrow(() -> new ProxyException(404, "not_found", "there is no " + request.path()));
+                .orElseThrow(() -> new ApiError(404, "not_found", "there is no " + request.path()));
         if (!route.methods.contains(request.method().equals("HEAD") ? "GET" : request.method())) {
-            throw new ProxyException(
+            throw new ApiError(
                     405,
                     "method_not_allowed",
                     route.path + " has only the methods " + String.join(", ", route.methods));
@@ -75,11 +76,11 @@ public record ProxyRoute(String path, List<String> methods, String summary, List
         Map<String, String> arguments = GatewayRequest.decode(request.query());
         Set<String> unknown = new TreeSet<>(arguments.keySet());
         for (Parameter parameter : parameters) {
-            ProxyException.require(
+            ApiError.require(
                     unknown.remove(parameter.name) || !parameter.required,
                     "'" + parameter.name + "' is missing: " + parameter.description);
         }
-        ProxyException.require(unknown.isEmpty(), "unknown: " + String.join(", ", unknown));
+        ApiError.require(unknown.isEmpty(), "unknown: " + String.join(", ", unknown));
         return arguments;
     }
 }

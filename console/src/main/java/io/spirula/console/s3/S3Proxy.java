@@ -1,5 +1,6 @@
 package io.spirula.console.s3;
 
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.aws.AwsRequestSigner;
@@ -47,14 +48,14 @@ public final class S3Proxy implements AutoCloseable {
     public HttpServerResponse handle(HttpServerRequest request, GatewayEndpoint gateway, ProxyCaller caller) {
         try {
             return ProxyResponses.confined(route(request, gateway, caller));
-        } catch (ProxyException e) {
+        } catch (ApiError e) {
             return ProxyResponses.confined(e.response());
         }
     }
 
     private HttpServerResponse route(HttpServerRequest request, GatewayEndpoint gateway, ProxyCaller caller) {
         if (request.isCrossOrigin()) {
-            throw new ProxyException(403, "forbidden", "pages of other sites may not use the gateway");
+            throw new ApiError(403, "forbidden", "pages of other sites may not use the gateway");
         }
         ProxyRoute route = ProxyRoute.of(request);
         Map<String, String> arguments = route.arguments(request);
@@ -81,7 +82,7 @@ public final class S3Proxy implements AutoCloseable {
                     ? ProxyResponses.withoutSecrets(response)
                     : ProxyResponses.streamed(forwarded, response);
         } catch (IOException e) {
-            throw new ProxyException(
+            throw new ApiError(
                     502,
                     "bad_gateway",
                     "the request to the gateway " + gateway.url() + " has failed: " + e.getMessage());
@@ -95,7 +96,7 @@ public final class S3Proxy implements AutoCloseable {
     private static void requireFullAccess(ProxyCaller caller, String request) {
         if (caller.readOnly()) {
             audit(caller, request, "access denied");
-            throw new ProxyException(403, "forbidden", "a read-only role may read only settings and listings");
+            throw new ApiError(403, "forbidden", "a read-only role may read only settings and listings");
         }
     }
 
@@ -129,11 +130,11 @@ public final class S3Proxy implements AutoCloseable {
 
     private HttpServerResponse share(Map<String, String> arguments, GatewayEndpoint gateway, ProxyCaller caller) {
         String key = arguments.getOrDefault("key", "");
-        ProxyException.require(!Set.of("", ".", "..").contains(key), "browsers cannot follow a link to this key");
+        ApiError.require(!Set.of("", ".", "..").contains(key), "browsers cannot follow a link to this key");
         String text = arguments.getOrDefault("seconds", "");
         long seconds = text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
         long most = AwsRequestSigner.VALIDITY_MAX.toSeconds();
-        ProxyException.require(seconds >= 1 && seconds <= most, "'seconds' is a number from 1 to " + most);
+        ApiError.require(seconds >= 1 && seconds <= most, "'seconds' is a number from 1 to " + most);
         String path = GatewayRequest.path(arguments.getOrDefault("bucket", ""), key, gateway);
         String version = arguments.getOrDefault("version_id", "");
         URI object = URI.create(gateway.publicUrl() + path + "?response-content-disposition="

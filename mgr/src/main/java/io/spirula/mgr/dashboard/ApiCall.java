@@ -2,6 +2,7 @@ package io.spirula.mgr.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.types.EntityAddr;

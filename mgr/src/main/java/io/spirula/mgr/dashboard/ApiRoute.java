@@ -2,6 +2,7 @@ package io.spirula.mgr.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.console.s3.ProxyRoute;
 import io.spirula.mgr.dashboard.account.Role;
 import java.util.HashMap;

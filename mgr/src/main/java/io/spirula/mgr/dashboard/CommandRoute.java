@@ -47,7 +47,7 @@ record CommandRoute(HttpToManagerBridge manager) {
                                 Errno.EACCES, account.username() + " may not run '" + spec.prefix() + "'"));
         byte[] output = outcome.output().toArray();
         if (output.length == 0) {
-            return ManagementApi.json(200, Json.object().put("status", outcome.text()));
+            return HttpServerResponse.json(200, Json.object().put("status", outcome.text()));
         }
         String type = isJson(output) ? "application/json" : "application/octet-stream";
         return new HttpServerResponse(200, Map.of("Content-Type", type), output);

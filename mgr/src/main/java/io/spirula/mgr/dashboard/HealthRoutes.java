@@ -3,6 +3,7 @@ package io.spirula.mgr.dashboard;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
 
 import io.spirula.common.admin.ReportedCephVersion;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.ClusterHealth;
 import io.spirula.common.control.ClusterMapJson;

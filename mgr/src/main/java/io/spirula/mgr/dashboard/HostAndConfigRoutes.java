@@ -7,6 +7,7 @@ import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.OptionHelpFormatter;
 import io.spirula.common.admin.ReportedCephVersion;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;

@@ -1,6 +1,7 @@
 package io.spirula.mgr.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;

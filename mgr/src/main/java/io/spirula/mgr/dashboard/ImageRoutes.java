@@ -3,6 +3,7 @@ package io.spirula.mgr.dashboard;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;

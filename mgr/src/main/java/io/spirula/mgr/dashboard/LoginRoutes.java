@@ -2,7 +2,9 @@ package io.spirula.mgr.dashboard;
 
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandOutputFormats;
@@ -88,7 +90,7 @@ final class LoginRoutes implements OidcLogin.Sessions {
         audit(call.request(), username, "login");
         String token = manager.read(() -> accounts.login(account, settings.tokenSeconds()));
         Json reply = user(account).put("token", token).put("pwdExpirationDate", account.expiresAt());
-        return ManagementApi.json(201, reply).with("Set-Cookie", cookie(token));
+        return HttpServerResponse.json(201, reply).with("Set-Cookie", cookie(token));
     }
 
     private void audit(HttpServerRequest request, String username, String event) {
@@ -126,7 +128,7 @@ final class LoginRoutes implements OidcLogin.Sessions {
             throw new ApiError(503, "unavailable", "the monitors are busy; try again");
         }
         audit(call.request(), call.user().username(), "logout");
-        return ManagementApi.json(200, Json.object().put("redirect_url", "#/login"))
+        return HttpServerResponse.json(200, Json.object().put("redirect_url", "#/login"))
                 .with("Set-Cookie", cookie("") + "; Max-Age=0");
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
@@ -33,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToManagerBridge manager, ConsoleSite site)
         implements HttpServer.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
-    private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
 
     /**
      * The maximum number of JSON tokens in a request body. The limit protects the heap from anonymous clients: bodies
@@ -122,10 +122,6 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToM
         return HttpServerResponse.of(status, contentType(request), text).with("Cache-Control", "no-store");
     }
 
-    static HttpServerResponse json(int status, Json body) {
-        return HttpServerResponse.of(status, "application/json", text(body));
-    }
-
     private static String text(@Nullable Object value) {
         if (value == null) {
             return "null";
@@ -151,9 +147,7 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToM
         if (header != null && header.regionMatches(true, 0, "Bearer ", 0, 7)) {
             return header.substring(7).strip();
         }
-        String cookies = request.header("Cookie");
-        Matcher cookie = COOKIE.matcher(cookies == null ? "" : cookies);
-        return cookie.find() ? cookie.group(1) : "";
+        return request.cookie("token");
     }
 
     private static Map<String, String> query(String query) {

@@ -6,6 +6,7 @@ import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandOutputFormats;
@@ -14,11 +15,13 @@ import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.maps.CrushDumpFormatterAdapter;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.types.Errno;
+import io.spirula.common.types.PgId;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushMap;
 import io.spirula.mgr.dashboard.account.Role.SecurityScope;
@@ -187,7 +190,21 @@ record PoolRoutes(HttpToManagerBridge manager, PgMap pgMap, ReadBalanceScore bal
         if (id < 0) {
             throw ApiError.notFound("there is no pool " + name);
         }
-        return manager.read(() -> pool(map, id, call)).put("configuration", List.of());
+        return manager.read(() -> {
+            Json pool = pool(map, id, call).put("configuration", List.of());
+            return call.flag("stats") && call.text("attrs").isEmpty()
+                    ? pool.put("placed_size", placedSize(map, id))
+                    : pool;
+        });
+    }
+
+    /**
+     * Returns the number of OSDs, up or down, that the CRUSH rule finds for a pool's first PG. Ceph lacks this field.
+     */
+    private static long placedSize(OsdMap map, long id) {
+        return map.pgToRawOsds(new PgId(id, 0)).stream()
+                .filter(osd -> osd != UpActing.NONE)
+                .count();
     }
 
     /** Returns a rule as {@code osd crush rule dump} prints it. */

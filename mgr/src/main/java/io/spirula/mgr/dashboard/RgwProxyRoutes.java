@@ -1,5 +1,6 @@
 package io.spirula.mgr.dashboard;
 
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.command.Json;
 import io.spirula.console.s3.ProxyCaller;

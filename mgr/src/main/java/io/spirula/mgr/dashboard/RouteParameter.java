@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.spirula.common.admin.http.ApiError;
 import java.util.Locale;
 
 /** A parameter of a route, in the path, the query or the body. */

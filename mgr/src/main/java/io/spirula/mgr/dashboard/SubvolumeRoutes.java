@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.dashboard.account.Role.SecurityScope;
 import java.util.ArrayList;

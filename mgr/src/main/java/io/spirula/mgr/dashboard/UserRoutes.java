@@ -7,6 +7,7 @@ import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
 import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.mgr.dashboard.account.DashboardUser;

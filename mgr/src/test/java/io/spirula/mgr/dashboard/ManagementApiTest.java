@@ -3,6 +3,7 @@ package io.spirula.mgr.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.spirula.common.admin.http.ApiError;
 import io.spirula.common.admin.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -18,8 +18,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -285,5 +287,20 @@ public record ImageView(
         return RadosCalls.ifAbsent(
                 objects().listSnaps(objectName(object)).thenApply(ObjectVersions::new),
                 () -> CompletableFuture.completedFuture(ObjectVersions.NONE));
+    }
+
+    /** Returns the names of the known features in a mask. */
+    public static List<String> featureNames(long mask) {
+        return IntStream.range(0, FEATURE_NAMES.size())
+                .filter(bit -> (mask >> bit & 1) != 0)
+                .mapToObj(FEATURE_NAMES::get)
+                .toList();
+    }
+
+    /** Returns the mask of features, each of which prints as one of the {@link #FEATURE_NAMES}. */
+    public static long featureMask(Set<? extends Enum<?>> features) {
+        return features.stream()
+                .mapToLong(feature -> 1L << FEATURE_NAMES.indexOf(feature.toString()))
+                .sum();
     }
 }

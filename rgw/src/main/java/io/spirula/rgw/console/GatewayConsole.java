@@ -35,12 +35,10 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +52,6 @@ public final class GatewayConsole implements HttpServer.Handler, AutoCloseable {
     /** Cookies ignore ports, so the name differs from that of the manager's cookie. */
     private static final String COOKIE = "rgw_console";
 
-    private static final Pattern TOKEN = Pattern.compile("(?:^|;\\s*)" + COOKIE + "=([^;]*)");
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
     private static final String CHECK = "POST /api/auth/check";
     private static final int LOGIN_BYTES_MAX = 2048;
@@ -114,7 +111,7 @@ public final class GatewayConsole implements HttpServer.Handler, AutoCloseable {
         if (route.equals("POST /api/auth")) {
             return logIn(request);
         }
-        String token = token(request);
+        String token = request.cookie(COOKIE);
         Session session = sessions.find(token);
         User user = session == null ? null : owner(session.credentials());
         if (session == null || user == null) {
@@ -245,15 +242,6 @@ public final class GatewayConsole implements HttpServer.Handler, AutoCloseable {
         } catch (S3Exception e) {
             return null;
         }
-    }
-
-    /** Returns the session's token. A page on another port can add a second cookie, and then neither counts. */
-    private static String token(HttpServerRequest request) {
-        List<String> tokens = TOKEN.matcher(Objects.requireNonNullElse(request.header("Cookie"), ""))
-                .results()
-                .map(cookie -> cookie.group(1))
-                .toList();
-        return tokens.size() == 1 ? tokens.getFirst() : "";
     }
 
     private String cookie(HttpServerRequest request, String token) {

@@ -2,15 +2,13 @@ package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.AwsRequestSigner;
+import io.spirula.common.aws.EndpointUrl;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.RgwConf;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.rgw.gateway.User;
 import io.spirula.tools.s3import.S3Import;
 import io.spirula.tools.s3import.SourceServer;
-import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +43,9 @@ final class ImportCommand {
 
     static void run(AdminInvocation session) {
         SourceServer source = new SourceServer(
-                endpoint(session.required("url")),
+                EndpointUrl.parse(session.required("url"))
+                        .orElseThrow(() ->
+                                AdminCommandFailed.invalid("ERROR: --url must have the form " + EndpointUrl.FORM)),
                 signer(session),
                 Duration.ofSeconds(number(session, "timeout-sec", 60, 86_400)),
                 session.config().get(RgwConf.RGW_VERIFY_SSL));
@@ -66,19 +66,6 @@ final class ImportCommand {
             if (!complete) {
                 throw new AdminCommandFailed(1, "");
             }
-        }
-    }
-
-    private static URI endpoint(String url) {
-        String problem = "ERROR: --url must have the form http://HOST[:PORT] or https://HOST[:PORT]";
-        try {
-            URI uri = new URI(url.replaceFirst("/$", ""));
-            if (!url.matches("https?://[^/?#@]+/?") || uri.toURL().getPort() > 65_535) {
-                throw AdminCommandFailed.invalid(problem);
-            }
-            return uri;
-        } catch (URISyntaxException | IOException e) {
-            throw AdminCommandFailed.invalid(problem);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.spirula.common.oidc;
 
+import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.env.Clock;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -141,7 +141,8 @@ public final class AuthorizationCodeFlow {
         Map<String, String> fields = new TreeMap<>(grant);
         Map<String, String> headers = new TreeMap<>();
         if (!client.clientSecret().isEmpty() && metadata.takesBasic()) {
-            String login = encoded(client.clientId()) + ":" + encoded(client.clientSecret());
+            String login = AwsRequestSigner.encode(client.clientId(), StandardCharsets.UTF_8) + ":"
+                    + AwsRequestSigner.encode(client.clientSecret(), StandardCharsets.UTF_8);
             headers.put(
                     "Authorization",
                     "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
@@ -175,12 +176,8 @@ public final class AuthorizationCodeFlow {
 
     private static String form(Map<String, String> fields) {
         return fields.entrySet().stream()
-                .map(field -> field.getKey() + "=" + encoded(field.getValue()))
+                .map(field -> field.getKey() + "=" + AwsRequestSigner.encode(field.getValue(), StandardCharsets.UTF_8))
                 .sorted()
                 .collect(Collectors.joining("&"));
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

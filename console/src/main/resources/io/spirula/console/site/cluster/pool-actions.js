@@ -1,5 +1,6 @@
 import { get, post, put, remove, url } from '../api.js';
 import { deleteDialog, formDialog } from '../ui/dialog.js';
+import { toast } from '../ui/toast.js';
 import { askAndPreview } from './what-if.js';
 
 const APPLICATIONS = [['rbd', 'Images (rbd)'], ['rgw', 'S3 (rgw)'], ['cephfs', 'Files (cephfs)'], ['', 'None yet']];
@@ -9,10 +10,15 @@ const AUTOSCALER = { name: 'pg_autoscale_mode', label: 'PG autoscaler', options:
 const ruleNames = async type =>
   (await get('api/crush_rule')).filter(rule => rule.type === RULE_TYPES[type]).map(rule => rule.rule_name);
 
+/** Returns a warning if a pool, read with its statistics, has more copies or shards than failure domains. */
+export const placementWarning = pool => pool.placed_size < pool.size
+  && `The CRUSH rule of ${pool.pool_name} finds OSDs for only ${pool.placed_size} of its ${pool.size} `
+  + `${pool.type === 'erasure' ? 'shards' : 'copies'}. Add failure domains, such as hosts, or choose another rule.`;
+
 export async function createPool() {
   const [rules, profiles] = await Promise.all([ruleNames('replicated'), get('api/erasure_code_profile')]);
   const replicated = inputs => inputs.pool_type === 'replicated';
-  await formDialog({
+  const created = await formDialog({
     title: 'Create pool',
     fields: [
       { name: 'pool', label: 'Name', required: true },
@@ -31,9 +37,13 @@ export async function createPool() {
       ...values,
       application_metadata: application ? [application] : [],
       flags: !replicated(values) && ['rbd', 'cephfs'].includes(application) ? ['ec_overwrites'] : [],
-    }),
+    }).then(() => values.pool),
     done: 'Created the pool.',
   });
+  const warning = created && placementWarning(await get(url`api/pool/${created}?stats=true`));
+  if (warning) {
+    toast(warning, 'danger');
+  }
 }
 
 /** Edits the settings that change no placement by themselves. Sends only those that the user has changed. */

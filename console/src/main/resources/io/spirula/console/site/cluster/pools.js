@@ -3,9 +3,9 @@ import { may } from '../session.js';
 import { bytes, count, operations, percent, plural, rate } from '../ui/format.js';
 import { table } from '../ui/table.js';
 import { h } from '../ui/view.js';
-import { button, card, columns, facts, figures, fill, heading, link } from '../ui/widgets.js';
+import { button, card, columns, facts, figures, fill, heading, link, notice } from '../ui/widgets.js';
 import { stateCounts } from './pgs.js';
-import { changePlacement, createPool, deletePool, editPool } from './pool-actions.js';
+import { changePlacement, createPool, deletePool, editPool, placementWarning } from './pool-actions.js';
 
 export const poolLink = name => link(url`#/pools/${name}`, name);
 const used = one => fill(one.stats.percent_used.latest, `Use of ${one.pool_name}`);
@@ -61,6 +61,7 @@ export const pool = {
         button('Delete', () => deletePool(name), { icon: 'trash' }),
       ],
     }),
+    placementWarning(data) && notice('warning', placementWarning(data)),
     figures([
       ['Stored', bytes(stats.stored.latest), plural(stats.objects.latest, 'object')],
       ['Free', bytes(stats.max_avail.latest), used(data)],

@@ -218,6 +218,22 @@ class ClusterConsoleTest {
     }
 
     @Test
+    void aPoolWithMoreCopiesThanFailureDomainsGetsAWarning() {
+        user.open("/pools");
+        user.press("Create pool");
+        user.fill("Name", "wide");
+        user.fill("Copies", "5");
+        user.fill("Placement groups", "1");
+        user.submit("Create");
+        user.awaitText("of its 5 copies");
+        browser.evaluate("document.querySelector('#toasts .alert-danger button').click()");
+        user.open("/pools/wide");
+        user.awaitText("of its 5 copies");
+        delete("Delete", "wide");
+        user.assertNoProblems(404); // A periodic refresh may coincide with the deletion.
+    }
+
+    @Test
     void aFileSystemGetsASubvolumeWithASnapshot() {
         user.open("/file-systems");
         create("file system", "shared");

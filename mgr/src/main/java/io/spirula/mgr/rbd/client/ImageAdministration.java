@@ -22,7 +22,6 @@ import io.spirula.rbd.internal.OpenImage;
 import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
  * The management API's operations on the images in one namespace. All methods block, and throw RadosException or
@@ -96,10 +95,6 @@ public record ImageAdministration(RbdPoolNamespace pool) {
     public Json describe(String name) {
         ImageHeader image = manageable(name);
         long features = image.query("get_features", ImageHeader.HEAD).u64();
-        List<String> featureNames = IntStream.range(0, ImageView.FEATURE_NAMES.size())
-                .filter(bit -> (features >> bit & 1) != 0)
-                .mapToObj(ImageView.FEATURE_NAMES::get)
-                .toList();
         List<Json> snapshots = image.snapshots().stream()
                 .filter(ImageHeader.Snapshot::isOfUser)
                 .map(one -> Json.object()
@@ -109,7 +104,7 @@ public record ImageAdministration(RbdPoolNamespace pool) {
                         .put("timestamp", one.created().toString()))
                 .toList();
         return summary(name, image)
-                .put("features_name", featureNames)
+                .put("features_name", ImageView.featureNames(features))
                 .put("snapshots", snapshots)
                 .put("watchers", watchers(name));
     }
@@ -139,9 +134,7 @@ public record ImageAdministration(RbdPoolNamespace pool) {
     /** Creates an image. {@link Rbd} is unfit for the manager, because it trusts headers, also when it cleans up. */
     public void create(String name, long sizeBytes, ImageOptions options) {
         ImageLayout layout = ImageLayout.of(options.objectSize(), options.stripeUnit(), options.stripeCount());
-        long features = options.features().stream()
-                .mapToLong(feature -> 1L << ImageView.FEATURE_NAMES.indexOf(feature.toString()))
-                .sum();
+        long features = ImageView.featureMask(options.features());
         new ImageCreation(pool, Arguments.name(name), layout, features, options.dataPool())
                 .create(Arguments.bytes(sizeBytes), _ -> {});
     }

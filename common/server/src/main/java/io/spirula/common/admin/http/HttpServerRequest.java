@@ -79,4 +79,17 @@ public record HttpServerRequest(
         List<String> values = headers.get(name);
         return values == null || values.isEmpty() ? null : values.getFirst();
     }
+
+    /**
+     * Returns the value of a cookie, or an empty text if there is none. A page on another port of this host can add a
+     * second cookie with the same name, and then neither counts.
+     */
+    public String cookie(String name) {
+        List<String> found = headers.getOrDefault("Cookie", List.of()).stream()
+                .flatMap(line -> Stream.of(line.split(";")))
+                .map(String::strip)
+                .filter(pair -> pair.startsWith(name + "="))
+                .toList();
+        return found.size() == 1 ? found.getFirst().substring(name.length() + 1) : "";
+    }
 }

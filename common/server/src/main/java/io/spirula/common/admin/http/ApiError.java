@@ -1,13 +1,11 @@
-package io.spirula.mgr.dashboard;
+package io.spirula.common.admin.http;
 
-import io.spirula.common.admin.http.HttpServerResponse;
-import io.spirula.common.command.Json;
 import io.spirula.common.types.Errno;
 import java.util.Locale;
 import java.util.Map;
 
-/** Thrown to refuse a request of the API, with an HTTP status, and a code and a text for the JSON reply. */
-final class ApiError extends RuntimeException {
+/** Thrown to refuse a request of an HTTP API, with an HTTP status, and a code and a text for the JSON reply. */
+public final class ApiError extends RuntimeException {
     private static final Map<Integer, Integer> STATUS = Map.of(
             Errno.ENOENT, 404,
             Errno.EACCES, 403,
@@ -22,32 +20,37 @@ final class ApiError extends RuntimeException {
     private final int status;
     private final String code;
 
-    ApiError(int status, String code, String detail) {
+    public ApiError(int status, String code, String detail) {
         super(detail);
         this.status = status;
         this.code = code;
     }
 
     /** Converts the errno and message of a failed Ceph command to an HTTP error. */
-    static ApiError ofCommand(int errno, String text) {
+    public static ApiError ofCommand(int errno, String text) {
         return new ApiError(STATUS.getOrDefault(errno, 400), Errno.nameOf(errno).toLowerCase(Locale.ROOT), text);
     }
 
-    static ApiError badRequest(String detail) {
+    public static ApiError badRequest(String detail) {
         return new ApiError(400, "bad_request", detail);
     }
 
-    static ApiError notFound(String detail) {
+    public static ApiError notFound(String detail) {
         return new ApiError(404, "not_found", detail);
     }
 
-    boolean isTimeout() {
+    public boolean isTimeout() {
         return status == 504;
     }
 
-    HttpServerResponse response() {
-        String detail = getMessage();
-        Json json = Json.object().put("status", status).put("code", code).put("detail", detail == null ? "" : detail);
-        return ManagementApi.json(status, json);
+    /** Refuses the request with status 400 unless a condition holds. */
+    public static void require(boolean holds, String detail) {
+        if (!holds) {
+            throw badRequest(detail);
+        }
+    }
+
+    public HttpServerResponse response() {
+        return HttpServerResponse.error(status, code, String.valueOf(getMessage()));
     }
 }
