@@ -234,8 +234,9 @@ public final class Authenticator {
         Headers headers = request.headers();
         Headers trailer = new Headers();
         ByteSource body = request.body();
+        boolean namesAwsChunked = isAwsChunked(headers);
         boolean chunked = hash.startsWith("STREAMING-")
-                || !headers.has(CONTENT_HASH) && headers.has(DECODED_LENGTH) && isAwsChunked(headers);
+                || !headers.has(CONTENT_HASH) && headers.has(DECODED_LENGTH) && namesAwsChunked;
         long length = length(headers, chunked ? DECODED_LENGTH : "content-length");
         if (chunked) {
             boolean signed = hash.equals(SIGNED_CHUNKS) || hash.equals(SIGNED_TRAILER);
@@ -253,7 +254,7 @@ public final class Authenticator {
                 accessKey,
                 key == null ? null : key.sessionToken(),
                 type,
-                isAwsChunked(headers) ? decoded.withHeaders(withoutAwsChunked(headers)) : decoded,
+                namesAwsChunked ? decoded.withHeaders(withoutAwsChunked(headers)) : decoded,
                 length,
                 trailer);
     }

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ final class AwsChunkedBody extends AbstractByteSource {
     private static final int HEADER_MAX = 256;
     private static final int TRAILER_LINE_MAX = 2048;
     private static final int TRAILER_LINES_MAX = 32;
+    private static final Pattern SIZE = Pattern.compile("[0-9a-fA-F]{1,12}");
     private static final String SIGNATURE = "chunk-signature=";
     private static final String TRAILER_SIGNATURE = "x-amz-trailer-signature";
 
@@ -110,7 +112,7 @@ final class AwsChunkedBody extends AbstractByteSource {
             signature = extension.startsWith(SIGNATURE) ? extension.substring(SIGNATURE.length()) : "";
             size = size.substring(0, semicolon);
         }
-        if (!size.strip().matches("[0-9a-fA-F]{1,12}")) {
+        if (!SIZE.matcher(size.strip()).matches()) {
             throw S3Error.INCOMPLETE_BODY.exception("A chunk's header is malformed or missing.");
         }
         left = Long.parseLong(size.strip(), 16);

@@ -5,6 +5,7 @@ import io.spirula.rgw.backtrace.Backtrace.VersionRecord;
 import io.spirula.rgw.backtrace.BucketIndexFormat.Part;
 import io.spirula.rgw.backtrace.BucketIndexFormat.Version;
 import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.ForwardingTable;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
@@ -12,7 +13,6 @@ import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.FutureFailures;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * backtrace then stays pending or incomplete, and a rebuild reports the version as doubtful.
  */
 public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, BackgroundTasks background)
-        implements Table {
+        implements ForwardingTable {
     private static final String TASK = "update the backtrace of an object";
 
     /** A version in a change, and whether it is in the cell of the current version. */
@@ -255,31 +255,5 @@ public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, Back
                             });
                 })
                 .thenApply(x -> found);
-    }
-
-    @Override
-    public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
-        return table.read(row, cells);
-    }
-
-    @Override
-    public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
-        return table.scan(section, fromRow, fromColumn, max);
-    }
-
-    @Override
-    public CompletableFuture<Page> scanUpTo(
-            TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
-        return table.scanUpTo(section, fromRow, fromColumn, lastRow, max);
-    }
-
-    @Override
-    public CompletableFuture<Boolean> seal(TableSection section) {
-        return table.seal(section);
-    }
-
-    @Override
-    public CompletableFuture<Map<String, Long>> counters() {
-        return table.counters();
     }
 }

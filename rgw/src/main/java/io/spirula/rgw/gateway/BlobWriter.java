@@ -18,6 +18,7 @@ import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -143,18 +144,32 @@ final class BlobWriter {
                     return false;
                 })
                 .thenCompose(held -> {
-                    boolean collected = !held
-                            && error instanceof S3Exception refusal
-                            && refusal.error() == S3Error.OPERATION_ABORTED;
-                    Throwable reason = collected
-                            ? S3Error.SLOW_DOWN.exception("The data was removed as garbage before its upload ended.")
-                            : error;
-                    return (held || collected
-                                    ? store.background().run(REMOVE, () -> remove(intent))
-                                    : CompletableFuture.allOf())
-                            .thenApply(x -> reason);
-                })
-                .thenCompose(CompletableFuture::failedFuture);
+                    if (held) {
+                        return removeAndFail(intent, error);
+                    }
+                    return error instanceof S3Exception refusal && refusal.error() == S3Error.OPERATION_ABORTED
+                            ? discardIfCollected(intent)
+                            : CompletableFuture.failedFuture(error);
+                });
+    }
+
+    /**
+     * Fails an upload whose garbage collection entry has changed. The collector keeps such an entry until it is due. So
+     * if the entry is gone earlier, the upload's own commit has removed it, and the data belongs to an object.
+     */
+    private <T> CompletableFuture<T> discardIfCollected(GarbageEntry.PreUploadGcEntry intent) {
+        return table.read(key, List.of(intent.cell())).thenCompose(cells -> {
+            S3Error.SLOW_DOWN.throwIf(
+                    cells.isEmpty() && !intent.isDue(names.now()), "The outcome of the upload is not known.");
+            return removeAndFail(
+                    intent, S3Error.SLOW_DOWN.exception("The data was removed as garbage before its upload ended."));
+        });
+    }
+
+    private <T> CompletableFuture<T> removeAndFail(GarbageEntry.PreUploadGcEntry intent, Throwable error) {
+        return store.background()
+                .run(REMOVE, () -> remove(intent))
+                .thenCompose(_ -> CompletableFuture.failedFuture(error));
     }
 
     private CompletableFuture<WriteResult> write(long expectedLength, int inlineLimit) {

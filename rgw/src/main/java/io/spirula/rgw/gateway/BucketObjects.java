@@ -108,7 +108,6 @@ public final class BucketObjects {
         StreamEncryptor encryptor = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(""));
         long length = draft.expectedLength();
         return counted(1, length, upload -> {
-            requireSpace(draft.storageClass());
             BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), encryptor);
             return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition));
         });
@@ -134,6 +133,7 @@ public final class BucketObjects {
     }
 
     BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable StreamEncryptor encryptor) {
+        requireSpace(storageClass);
         return new BlobWriter(store, index.table(), index.names(), bucket.id(), key, storageClass, body, encryptor);
     }
 

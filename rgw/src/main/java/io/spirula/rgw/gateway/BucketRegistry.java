@@ -15,7 +15,6 @@ import io.spirula.rgw.stream.AttemptOutcome;
 import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * they are updated atomically and always agree.
  */
 public final class BucketRegistry {
-    /** The number of buckets that are read at a time for their names. A bucket's configuration can take megabytes. */
-    private static final int NAMES_PAGE = 8;
-
     private static final Bytes ROW = Bytes.of("buckets");
     private static final String ORPHAN = "orphan/";
     private static final String DROPPED = "dropped/";
@@ -242,22 +238,16 @@ public final class BucketRegistry {
                         .toList());
     }
 
-    /** Returns names as {@link #owned(String, String, String, int)} does, but of all buckets of a tenant. */
-    public CompletableFuture<List<String>> names(String tenant, String prefix, String after, int max) {
-        String start = tenant + "/";
-        String first = after.compareTo(prefix) < 0 ? prefix : after + "\0";
-        List<String> names = new ArrayList<>();
-        return AsyncLoop.whileTrue(() -> {
-                    Bytes from = Bytes.of(start + (names.isEmpty() ? first : names.getLast() + "\0"));
-                    return table.scan(TableSection.BUCKET, ROW, from, Math.min(NAMES_PAGE, max - names.size()))
-                            .thenApply(page -> names.addAll(page.entries().stream()
-                                            .map(entry -> entry.column().utf8())
-                                            .takeWhile(column -> column.startsWith(start + prefix))
-                                            .map(column -> column.substring(start.length()))
-                                            .toList())
-                                    && names.size() < max);
-                })
-                .thenApply(_ -> names);
+    /**
+     * Returns, in order, up to {@code max} of a tenant's buckets whose names start with {@code prefix} and sort after
+     * {@code after}. Only an empty list marks the end.
+     */
+    public CompletableFuture<List<Bucket>> ofTenant(String tenant, String prefix, String after, int max) {
+        String from = after.compareTo(prefix) < 0 ? prefix : after + "\0";
+        Bytes start = cell(tenant, prefix).column();
+        return table.scan(TableSection.BUCKET, ROW, cell(tenant, from).column(), max)
+                .thenApply(page -> page.takeWhile(entry -> entry.column().startsWith(start))
+                        .values(Bucket.CODEC));
     }
 
     /** Returns up to {@code max} of a user's buckets with names above {@code after}, in order. */

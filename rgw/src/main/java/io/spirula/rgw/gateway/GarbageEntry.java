@@ -48,6 +48,10 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
                     CODEC.toBytes(new GarbageEntry(now.plus(LONGEST_UPLOAD), List.of(blob))));
         }
 
+        boolean isDue(Instant now) {
+            return !CODEC.fromBytes(listed).due().isAfter(now);
+        }
+
         /**
          * Returns the bucket index update that stores this garbage collection entry. The update must be durable before
          * the upload writes any data.

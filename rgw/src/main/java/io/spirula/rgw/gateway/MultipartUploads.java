@@ -7,6 +7,7 @@ import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.SectionScanner;
@@ -15,6 +16,7 @@ import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
 import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.LoopStep;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -303,6 +305,11 @@ public final class MultipartUploads {
         CompletableFuture<ObjectVersion> completed = BucketIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
                 .thenApply(page -> draft(upload, page.parts(), assemble))
                 .thenCompose(draft -> objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
+                // Another completion removes the parts and replaces the version, which must not look like a bad
+                // request.
+                .exceptionallyCompose(error -> FutureFailures.cause(error) instanceof S3Exception
+                        ? find(key, upload.id()).thenCompose(_ -> CompletableFuture.failedFuture(error))
+                        : CompletableFuture.failedFuture(error))
                 .thenCompose(outcome -> unlessEnded(key, upload, outcome)));
         // The object exists, so the request succeeds even if late parts are left to the garbage collector.
         return completed.thenCompose(version -> objects.background()

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -56,5 +57,12 @@ public record UploadedPart(
                 in.string(),
                 in.time(),
                 in.map(Decoder::string, Decoder::string));
+    }
+
+    /** Returns the ETag of an object with these parts: the MD5 of their MD5s, and their number. */
+    public static String objectEtag(List<UploadedPart> parts) {
+        Bytes sums = Bytes.concat(
+                parts.stream().map(part -> Bytes.ofHex(part.etag())).toList());
+        return ChecksumAlgorithm.MD5.of(sums).hex() + "-" + parts.size();
     }
 }

@@ -62,7 +62,9 @@ record LifecycleDueDate(int days, @Nullable Instant date) {
     private static Instant midnight(String text) {
         try {
             Instant date = text.contains("T")
-                    ? OffsetDateTime.parse(text).toInstant()
+                    ? OffsetDateTime.parse(text)
+                            .withOffsetSameInstant(ZoneOffset.UTC)
+                            .toInstant()
                     : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
             if (date.equals(date.truncatedTo(ChronoUnit.DAYS))) {
                 return date;

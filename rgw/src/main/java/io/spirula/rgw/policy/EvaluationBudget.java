@@ -35,6 +35,11 @@ public final class EvaluationBudget {
         return new EvaluationBudget(null, REQUEST_STEPS);
     }
 
+    /** Returns whether the steps are used up, so that all further evaluations result in Deny. */
+    public boolean isSpent() {
+        return steps < 0;
+    }
+
     /** Returns the budget of one decision, which draws on this one. */
     EvaluationBudget forDecision() {
         return new EvaluationBudget(this, DECISION_STEPS);

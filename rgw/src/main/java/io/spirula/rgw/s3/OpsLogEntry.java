@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The line of one request in the ops log, which is written when the response has been sent. It is a JSON object with
- * the fields of Ceph's rgw_format_ops_log_entry, and with {@code object} and {@code error_reason}.
+ * most fields of Ceph's rgw_format_ops_log_entry, and with {@code object} and {@code error_reason}.
  */
 final class OpsLogEntry {
     /** The parameters whose values are logged. Others may be signatures, tokens or passwords. */

@@ -31,6 +31,9 @@ public record RequestTargetParser(List<String> domains, List<String> websites) {
     }
 
     private static String bucket(Request request, List<String> domains) {
+        if (domains.isEmpty()) {
+            return "";
+        }
         String host = request.headers().get("host", "").toLowerCase(Locale.ROOT);
         int port = host.lastIndexOf(':');
         if (port > host.lastIndexOf(']')) {
@@ -65,6 +68,14 @@ public record RequestTargetParser(List<String> domains, List<String> websites) {
         String version = request.query().get("versionId", "");
         return RequestTarget.of(
                 sendersTenant, bucket, Bytes.of(UriEncoding.decode(key, false)), version.isEmpty() ? null : version);
+    }
+
+    /** Moves a target that was parsed before the authentication to the sender's tenant, unless it names a tenant. */
+    RequestTarget inTenant(RequestTarget parsed, Request request, String sendersTenant) {
+        return sendersTenant.isEmpty()
+                ? parsed
+                : new RequestTarget(
+                        target(request, sendersTenant).tenant(), parsed.bucket(), parsed.key(), parsed.versionId());
     }
 
     /** Returns the name of a request's bucket, with the tenant and a colon if the request names one. */

@@ -248,17 +248,17 @@ final class Routes {
                     || request.query().has("max-directory-buckets")
                     || hasUnknownSubresource(request.query(), LIST_PARAMETERS));
         }
-        if (request.headers().has("x-amz-copy-source") && request.method().equals("PUT")) {
-            subresource = subresource.isEmpty() ? "copy" : subresource + "+copy";
-        }
+        boolean copies =
+                request.headers().has("x-amz-copy-source") && request.method().equals("PUT");
+        String suffix = !copies ? subresource : subresource.isEmpty() ? "copy" : subresource + "+copy";
         String kind = target.isService() ? "service " : target.isBucket() ? "bucket " : "object ";
-        String name = kind + request.method() + (subresource.isEmpty() ? "" : " ") + subresource;
+        String name = kind + request.method() + (suffix.isEmpty() ? "" : " ") + suffix;
         Route route = routes.get(name);
         if (route == null) {
-            throw new S3Exception(subresource.isEmpty() ? S3Error.METHOD_NOT_ALLOWED : S3Error.NOT_IMPLEMENTED);
+            throw new S3Exception(suffix.isEmpty() ? S3Error.METHOD_NOT_ALLOWED : S3Error.NOT_IMPLEMENTED);
         }
         if (!target.isService() && !request.isRead()) {
-            WriteRequestAllowlist.check(name, subresource(request.query()), request);
+            WriteRequestAllowlist.check(name, subresource, request);
         }
         return route;
     }

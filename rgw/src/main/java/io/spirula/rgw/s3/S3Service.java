@@ -57,7 +57,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -215,8 +214,7 @@ public final class S3Service {
                         AuthenticatedRequest upload = PostObject.asUpload(form, request);
                         WriteRequestAllowlist.check("object PUT", "", upload.request());
                         Bytes key = Bytes.of(upload.request().headers().get("key", ""));
-                        return run(
-                                upload, addressed.withKey(key), meter, target -> target.withKey(key), target -> FORM);
+                        return run(upload, addressed.withKey(key), meter, target -> FORM);
                     });
         }
         String hostBucket = targetParser.bucketOfHost(request);
@@ -225,12 +223,7 @@ public final class S3Service {
                 .exceptionallyCompose(error -> failWithCors(request, error))
                 .thenCompose(sender -> hostBucket.isEmpty() && admin.serves(request)
                         ? administer(sender, meter)
-                        : run(
-                                sender,
-                                addressed,
-                                meter,
-                                UnaryOperator.identity(),
-                                target -> routes.find(sender.request(), target)));
+                        : run(sender, addressed, meter, target -> routes.find(sender.request(), target)));
     }
 
     /** Passes a request through admission control, then loads the caller's policies and runs {@code work}. */
@@ -275,10 +268,9 @@ public final class S3Service {
             AuthenticatedRequest sender,
             RequestTarget addressed,
             RequestUsageMeter meter,
-            UnaryOperator<RequestTarget> address,
             Function<RequestTarget, Route> find) {
         return admit(sender, addressed, meter, (caller, ticket) -> {
-            RequestTarget target = address.apply(targetParser.target(sender.request(), caller.tenant()));
+            RequestTarget target = targetParser.inTenant(addressed, sender.request(), caller.tenant());
             Route route = find.apply(target);
             return call(sender, caller, target, ticket)
                     .thenCompose(call -> cors.added(call, run(call, route, meter, ticket)));
@@ -321,16 +313,31 @@ public final class S3Service {
     private void checkZone(RequestContext call, @Nullable Action action) {
         Request request = call.request();
         Bucket bucket = call.found();
-        String elsewhere = bucket == null ? null : gateway.location(bucket).elsewhere();
-        if (elsewhere != null
-                && !isCreation(call)
-                && gateway.location(call.bucket()).equals(BucketLocation.UNKNOWN)) {
+        if (bucket != null) {
+            checkLocation(call, gateway.location(bucket), action);
+        }
+        User sender = call.caller().ownUser();
+        if (gateway.replication().isReadOnly()
+                && !call.target().isService()
+                && !request.isRead()
+                && (sender == null || !sender.settings().containsKey(UserSettingNames.SYSTEM))) {
+            throw S3Error.ACCESS_DENIED.exception("This zone is read-only.");
+        }
+    }
+
+    private void checkLocation(RequestContext call, BucketLocation location, @Nullable Action action) {
+        Request request = call.request();
+        String elsewhere = location.elsewhere();
+        if (elsewhere == null || isCreation(call)) {
+            return;
+        }
+        if (location.equals(BucketLocation.UNKNOWN)) {
             throw S3Error.SERVICE_UNAVAILABLE.exception(
                     "The bucket's zone group is not in this gateway's period: it is very new, or has been deleted.");
         }
-        if (elsewhere != null && action != Action.GET_BUCKET_LOCATION && !isCreation(call)) {
+        if (action != Action.GET_BUCKET_LOCATION) {
             // SDKs take the bucket's region from this header.
-            String region = gateway.location(call.bucket()).region();
+            String region = location.region();
             S3Exception redirect =
                     S3Error.PERMANENT_REDIRECT.ofBucket(call.bucket().name()).withHeader("x-amz-bucket-region", region);
             String path = targetParser.bucketOfHost(request).isEmpty()
@@ -340,13 +347,6 @@ public final class S3Service {
             throw elsewhere.isEmpty()
                     ? redirect
                     : redirect.withHeader("location", elsewhere + path + request.path() + query);
-        }
-        User sender = call.caller().ownUser();
-        if (gateway.replication().isReadOnly()
-                && !call.target().isService()
-                && !request.isRead()
-                && (sender == null || !sender.settings().containsKey(UserSettingNames.SYSTEM))) {
-            throw S3Error.ACCESS_DENIED.exception("This zone is read-only.");
         }
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * gateways before it is acknowledged, so none of them answers with an older value afterwards. Missing cells are not
  * cached, so the creation of a cell needs no invalidation.
  */
-public final class CachedTable implements Table {
+public final class CachedTable implements ForwardingTable {
     /**
      * The time to live of a cached value. It bounds staleness if a commit took effect after it had reported a failure.
      */
@@ -60,6 +60,11 @@ public final class CachedTable implements Table {
         this.table = table;
         this.notices = notices;
         this.clock = clock;
+    }
+
+    @Override
+    public Table table() {
+        return table;
     }
 
     /** Turns the cache on, with a size in bytes. */
@@ -124,11 +129,6 @@ public final class CachedTable implements Table {
     }
 
     @Override
-    public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
-        return table.scan(section, fromRow, fromColumn, max);
-    }
-
-    @Override
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         CompletableFuture<Boolean> result = table.commit(change);
         return result.handle((held, error) -> error != null || held).thenCompose(mayBeApplied -> {
@@ -151,16 +151,6 @@ public final class CachedTable implements Table {
     private static boolean isNew(RowCompareAndSet change, CellAddress cell) {
         Optional<Bytes> expected = change.expected().get(cell);
         return expected != null && expected.isEmpty();
-    }
-
-    @Override
-    public CompletableFuture<Boolean> seal(TableSection section) {
-        return table.seal(section);
-    }
-
-    @Override
-    public CompletableFuture<Map<String, Long>> counters() {
-        return table.counters();
     }
 
     private static Bytes encode(Bytes row, List<CellAddress> cells) {

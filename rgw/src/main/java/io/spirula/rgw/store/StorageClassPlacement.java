@@ -1,6 +1,5 @@
 package io.spirula.rgw.store;
 
-import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,9 +13,6 @@ import java.util.TreeMap;
 public record StorageClassPlacement(SortedMap<String, String> pools) {
     /** The name prefix of the gateway's global settings that define storage classes. */
     public static final String SETTING = "storage-class-";
-
-    /** The placement without defined storage classes: all data goes to the driver's default pool. */
-    public static final StorageClassPlacement NONE = new StorageClassPlacement(Collections.emptySortedMap());
 
     private static final String POOL = "pool.";
 

@@ -1,8 +1,5 @@
 package io.spirula.rgw.store;
 
-import io.spirula.common.encoding.Bytes;
-import java.util.Collection;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -11,29 +8,9 @@ import java.util.function.Function;
  * the master zone.
  */
 public record WriteForwardingTable(Table table, Function<RowCompareAndSet, CompletableFuture<Boolean>> committer)
-        implements Table {
-    @Override
-    public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
-        return table.read(row, cells);
-    }
-
-    @Override
-    public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
-        return table.scan(section, fromRow, fromColumn, max);
-    }
-
+        implements ForwardingTable {
     @Override
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         return committer.apply(change);
-    }
-
-    @Override
-    public CompletableFuture<Boolean> seal(TableSection section) {
-        return table.seal(section);
-    }
-
-    @Override
-    public CompletableFuture<Map<String, Long>> counters() {
-        return table.counters();
     }
 }

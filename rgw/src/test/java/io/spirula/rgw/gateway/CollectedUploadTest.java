@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.ByteSource;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,25 @@ class CollectedUploadTest {
         s3.gateway.garbageCollector().collect(true).join();
 
         assertThat(s3.store.blobs("STANDARD").read(blobs.getFirst(), 1, 0, 1)).isCompletedExceptionally();
+    }
+
+    @Test
+    void aCommitThatConflictsWithItsOwnRepetitionKeepsItsData() {
+        s3.slow.isRepeated = change -> change.values().containsKey(BucketIndexEntry.CELL);
+        String data = "x".repeat(BlobWriter.INLINE_BYTES + 1);
+        assertThat(s3.sendAs("alice", "PUT", "/bucket/key", data).code()).isEqualTo("SlowDown");
+        s3.gateway.garbageCollector().collect(true).join();
+        assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo(data);
+    }
+
+    @Test
+    void anUploadOfMoreThanADayLeavesNothing() {
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 2 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
+        ByteSource slow = () -> {
+            s3.now = s3.now.plus(Duration.ofDays(2));
+            return body.next();
+        };
+        assertFailsAndLeavesNothing(objects.put(KEY, draft, slow, version -> {}));
     }
 
     /** Clients repeat requests that get SlowDown. */

@@ -99,4 +99,28 @@ class SlowDownloadTest {
         reading.garbageCollector().postponeForDownloads(DELAY).join();
         assertThat(collectAfter(Duration.ZERO, reading)).isOne();
     }
+
+    @Test
+    void aRefusedCopyLeavesNoStreamOpen() {
+        s3.send("PUT", "/bucket");
+        s3.sendAs("alice", "PUT", "/bucket/key", DATA);
+        String id = s3.send("POST", "/bucket/copy?uploads")
+                .xml("InitiateMultipartUploadResult")
+                .required("UploadId");
+        String source = "x-amz-copy-source";
+        assertThat(s3.send("PUT", "/bucket/copy", source, "bucket/key", "x-amz-storage-class", "NONE")
+                        .status())
+                .isEqualTo(400);
+        assertThat(s3.send(
+                                "PUT",
+                                "/bucket/copy?partNumber=1&uploadId=" + id,
+                                source,
+                                "bucket/key",
+                                "x-amz-server-side-encryption-customer-algorithm",
+                                "NONE")
+                        .status())
+                .isEqualTo(400);
+        s3.send("DELETE", "/bucket/key");
+        assertThat(collectAfter(DELAY, s3.gateway)).isOne();
+    }
 }

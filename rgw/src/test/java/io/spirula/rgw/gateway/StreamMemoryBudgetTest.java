@@ -84,7 +84,11 @@ class StreamMemoryBudgetTest {
         MemoryStore driver = new MemoryStore();
         StreamMemoryBudget memory = new StreamMemoryBudget(4 << 20);
         ObjectDataContext store = new ObjectDataContext(
-                driver, StorageClassPlacement.NONE, memory, WorkerPool.NONE, new BackgroundTasks(new FixedClock()));
+                driver,
+                StorageClassPlacement.of(Map.of()),
+                memory,
+                WorkerPool.NONE,
+                new BackgroundTasks(new FixedClock()));
         Bytes data = random(300_000);
 
         StreamMemoryBudget.Reservation others = memory.upload(PIECE, 3 << 20); // leaves a quarter
@@ -142,7 +146,7 @@ class StreamMemoryBudgetTest {
         StreamMemoryBudget memory = new StreamMemoryBudget(1 << 20);
         ObjectDataContext store = new ObjectDataContext(
                 new MemoryStore(),
-                StorageClassPlacement.NONE,
+                StorageClassPlacement.of(Map.of()),
                 memory,
                 WorkerPool.NONE,
                 new BackgroundTasks(new FixedClock()));
@@ -164,7 +168,11 @@ class StreamMemoryBudgetTest {
         WorkerPool workers = task -> CompletableFuture.runAsync(task, tasks::add);
         StreamMemoryBudget memory = new StreamMemoryBudget(256 << 20);
         ObjectDataContext store = new ObjectDataContext(
-                new MemoryStore(), StorageClassPlacement.NONE, memory, workers, new BackgroundTasks(new FixedClock()));
+                new MemoryStore(),
+                StorageClassPlacement.of(Map.of()),
+                memory,
+                workers,
+                new BackgroundTasks(new FixedClock()));
         Bytes data = random(6 * PIECE + 1);
         RunningChecksum expected = ChecksumAlgorithm.MD5.start();
         expected.update(data);
@@ -188,7 +196,7 @@ class StreamMemoryBudgetTest {
         SlowStore driver = new SlowStore(new MemoryStore());
         ObjectDataContext store = new ObjectDataContext(
                 driver,
-                StorageClassPlacement.NONE,
+                StorageClassPlacement.of(Map.of()),
                 new StreamMemoryBudget(limitMiB << 20),
                 WorkerPool.NONE,
                 new BackgroundTasks(new FixedClock()));
@@ -213,7 +221,7 @@ class StreamMemoryBudgetTest {
         BlobRef blob = write(
                         new ObjectDataContext(
                                 driver,
-                                StorageClassPlacement.NONE,
+                                StorageClassPlacement.of(Map.of()),
                                 new StreamMemoryBudget(64 << 20),
                                 WorkerPool.NONE,
                                 new BackgroundTasks(new FixedClock())),
@@ -222,7 +230,7 @@ class StreamMemoryBudgetTest {
                 .join();
         ObjectDataContext store = new ObjectDataContext(
                 driver,
-                StorageClassPlacement.NONE,
+                StorageClassPlacement.of(Map.of()),
                 new StreamMemoryBudget(limitMiB << 20),
                 WorkerPool.NONE,
                 new BackgroundTasks(new FixedClock()));

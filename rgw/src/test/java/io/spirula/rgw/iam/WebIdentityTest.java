@@ -131,14 +131,15 @@ class WebIdentityTest {
         return answer.xml("AssumeRoleWithWebIdentityResponse").path("AssumeRoleWithWebIdentityResult");
     }
 
-    private Answer send(XmlElement session, String method, String target) {
+    private Answer send(XmlElement session, String method, String target, String... headers) {
+        Stream<String> token =
+                Stream.of("x-amz-security-token", session.path("Credentials").required("SessionToken"));
         return iam.s3.sendAs(
                 iam.credentials(session, "Credentials"),
                 method,
                 target,
                 "",
-                "x-amz-security-token",
-                session.path("Credentials").required("SessionToken"));
+                Stream.concat(token, Stream.of(headers)).toArray(String[]::new));
     }
 
     private void claim(String json) throws ParseException {
@@ -295,6 +296,29 @@ class WebIdentityTest {
                 .doesNotContain("home-bob");
         claims.put("preferred_username", "*");
         assertThat(send(login(), "GET", "/home-bob").status()).isEqualTo(403);
+    }
+
+    @Test
+    void aListOfBucketsDoesNotEndSilentlyWhenItsBudgetIsSpent() {
+        IntStream.range(100, 200).forEach(number -> iam.s3.send("PUT", "/many-" + number));
+        iam.run("alice", "CreatePolicy", "PolicyName", "costly", "PolicyDocument", """
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*",
+                 "Condition": {"NumericGreaterThan": {"aws:Referer": "1"}}}]}""");
+        claims.put("access.policy", "costly");
+        String digits = "1".repeat(2000);
+        List<String> names = new ArrayList<>();
+        String next = "";
+        while (next != null) {
+            XmlElement page = send(login(), "GET", "/?prefix=many&continuation-token=" + next, "referer", digits)
+                    .xml("ListAllMyBucketsResult");
+            page.path("Buckets").all("Bucket").forEach(bucket -> names.add(bucket.required("Name")));
+            next = page.value("ContinuationToken");
+        }
+        assertThat(names).hasSize(100).doesNotHaveDuplicates();
+        assertThat(send(login(), "GET", "/?prefix=many", "referer", "-" + digits)
+                        .body())
+                .contains("InvalidRequest")
+                .doesNotContain("many-");
     }
 
     private void createRole(String sender, String conditionKey, String value) {

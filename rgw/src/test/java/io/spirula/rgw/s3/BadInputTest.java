@@ -296,4 +296,12 @@ class BadInputTest {
                         .body())
                 .contains("<Name>bucket</Name>");
     }
+
+    @Test
+    void anExpirationDateThatNoHeaderCanShowIsRefused() {
+        s3.send("PUT", "/bucket");
+        String rules = "<LifecycleConfiguration><Rule><Filter/><Status>Enabled</Status><Expiration>"
+                + "<Date>+999999999-12-31T23:00:00-01:00</Date></Expiration></Rule></LifecycleConfiguration>";
+        assertThat(s3.sendAs("alice", "PUT", "/bucket?lifecycle", rules).body()).contains("is not a date");
+    }
 }

@@ -95,4 +95,15 @@ class MultipartTest {
             assertThat(s3.send("GET", list).body()).contains("<ChecksumAlgorithm>CRC32<", "<ChecksumType>COMPOSITE<");
         }
     }
+
+    @Test
+    void aRepeatedCompletionSucceedsIfTheFirstEndsMeanwhile() {
+        start();
+        part(1, "hello");
+        s3.slow.beforeScan = _ -> {
+            s3.slow.beforeScan = _ -> {};
+            assertThat(complete().status()).isEqualTo(200);
+        };
+        assertThat(complete().body()).contains("<CompleteMultipartUploadResult");
+    }
 }

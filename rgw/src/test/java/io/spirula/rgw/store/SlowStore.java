@@ -27,6 +27,9 @@ public final class SlowStore implements GatewayStore {
     /** The rows whose changes fail for lack of space. */
     public Predicate<Bytes> isFullFor = row -> false;
 
+    /** The changes that are applied and then sent again, as after a lost reply that the store has forgotten. */
+    public Predicate<RowCompareAndSet> isRepeated = change -> false;
+
     /** The rows whose reads wait. */
     public Predicate<Bytes> holdsReads = row -> false;
 
@@ -129,6 +132,9 @@ public final class SlowStore implements GatewayStore {
 
             @Override
             public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
+                if (isRepeated.test(change)) {
+                    return table.commit(change).thenCompose(_ -> table.commit(change));
+                }
                 return isFullFor.test(change.row())
                         ? CompletableFuture.failedFuture(new StoreException.Full("the pool is full"))
                         : call(holdsChanges, () -> table.commit(change));

@@ -179,9 +179,7 @@ final class VersionCopy {
             parts.add(source.retry(() -> copyPart(upload, dataKey, part)));
             offset += parts.getLast().size();
         }
-        Bytes digests = Bytes.concat(
-                parts.stream().map(part -> Bytes.ofHex(part.etag())).toList());
-        confirm(ChecksumAlgorithm.MD5.of(digests).hex() + "-" + count);
+        confirm(UploadedPart.objectEtag(parts));
         checksums.forEach((algorithm, value) -> {
             ChecksumType type = value.contains("-") ? ChecksumType.COMPOSITE : ChecksumType.FULL_OBJECT;
             if (original && algorithm.types().contains(type)) {

@@ -6,6 +6,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.ConditionContextBuilder;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
@@ -17,10 +18,10 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -40,38 +41,13 @@ public final class ListBuckets implements S3Operation {
         if (user == null) {
             return XmlResponses.answer("ListAllMyBucketsResult", xml -> xml.text("Buckets", ""));
         }
-        int max = NumberParser.between(call.query().get("max-buckets", Integer.toString(MAX)), "max-buckets", 1, MAX);
-        String prefix = call.query().get("prefix", "");
-        String after = call.query().get("continuation-token", "");
         boolean isRoot =
                 call.caller().isAdministrator() && user.settings().containsKey(UserSettingNames.LISTS_ALL_BUCKETS);
-        CompletableFuture<List<String>> listed = isRoot
-                ? call.buckets().names(user.tenant(), prefix, after, max + 1)
-                : seesOpenedBuckets(call)
-                        ? ownedOrOpened(call, prefix, after, max + 1)
-                        : call.buckets().owned(user.id(), prefix, after, max + 1);
-        return listed.thenCompose(names -> {
-            boolean more = names.size() > max;
-            List<String> page = more ? names.subList(0, max) : names;
-
-            XmlWriter xml = XmlWriter.s3("ListAllMyBucketsResult");
-            xml.start("Owner")
-                    .text("ID", user.id())
-                    .text("DisplayName", user.displayName())
-                    .end("Owner");
-            xml.start("Buckets");
-            List<List<String>> batches =
-                    page.stream().gather(Gatherers.windowFixed(BATCH)).toList();
-            return AsyncLoop.each(batches, batch -> write(xml, call, user, batch))
-                    .thenApply(x -> {
-                        xml.end("Buckets");
-                        xml.optional("Prefix", prefix);
-                        if (more) {
-                            xml.text("ContinuationToken", page.getLast());
-                        }
-                        return XmlResponses.xml(xml.end("ListAllMyBucketsResult"));
-                    });
-        });
+        Page page = new Page(call, user);
+        CompletableFuture<Void> filled = isRoot || seesOpenedBuckets(call)
+                ? page.addOfTenant(bucket -> isRoot || isVisible(call, bucket))
+                : page.addOwned();
+        return filled.thenApply(_ -> page.finish());
     }
 
     private static boolean seesOpenedBuckets(RequestContext call) {
@@ -81,27 +57,6 @@ public final class ListBuckets implements S3Operation {
                 && (caller.ownUser() == null
                         ? caller.isSessionWithoutRole()
                         : call.gateway().hasLocalStore());
-    }
-
-    /** Returns the names of at least {@code max} visible buckets, or of all. */
-    private static CompletableFuture<List<String>> ownedOrOpened(
-            RequestContext call, String prefix, String after, int max) {
-        List<String> visible = new ArrayList<>();
-        return AsyncLoop.follow(
-                        after,
-                        last -> call.buckets()
-                                .names(call.tenant(), prefix, last, BATCH)
-                                .thenCompose(names -> call.buckets()
-                                        .findAll(call.tenant(), names)
-                                        .thenApply(buckets -> {
-                                            buckets.stream()
-                                                    .filter(bucket -> isVisible(call, bucket))
-                                                    .forEach(bucket -> visible.add(bucket.name()));
-                                            return names.isEmpty() || visible.size() >= max
-                                                    ? Optional.empty()
-                                                    : Optional.of(names.getLast());
-                                        })))
-                .thenApply(_ -> visible);
     }
 
     private static boolean isVisible(RequestContext call, Bucket bucket) {
@@ -115,16 +70,92 @@ public final class ListBuckets implements S3Operation {
                         .anyMatch(action -> call.access().isAllowed(there, action));
     }
 
-    private static CompletableFuture<Void> write(XmlWriter xml, RequestContext call, User user, List<String> names) {
-        String region = call.query().get("bucket-region", "");
-        return call.buckets().findAll(user.tenant(), names).thenAccept(buckets -> {
-            for (Bucket bucket : buckets) {
-                if (region.isEmpty()
-                        || region.equals(call.gateway().location(bucket).region())) {
-                    xml.start("Bucket").text("Name", bucket.name()).text("CreationDate", bucket.created());
-                    xml.optional("BucketRegion", region).end("Bucket");
+    /** The answer to one request, while it is written. */
+    private static final class Page {
+        private final RequestContext call;
+        private final User user;
+        private final int max;
+        private final String prefix;
+        private final String after;
+        private final XmlWriter xml = XmlWriter.s3("ListAllMyBucketsResult");
+        private int count;
+
+        /** The name after which the next page starts. The sender may see this bucket, so the token reveals nothing. */
+        private String last = "";
+
+        private boolean more;
+
+        Page(RequestContext call, User user) {
+            this.call = call;
+            this.user = user;
+            max = NumberParser.between(call.query().get("max-buckets", Integer.toString(MAX)), "max-buckets", 1, MAX);
+            prefix = call.query().get("prefix", "");
+            after = call.query().get("continuation-token", "");
+            xml.start("Owner")
+                    .text("ID", user.id())
+                    .text("DisplayName", user.displayName())
+                    .end("Owner");
+            xml.start("Buckets");
+        }
+
+        CompletableFuture<Void> addOwned() {
+            return call.buckets().owned(user.id(), prefix, after, max + 1).thenCompose(names -> {
+                more = names.size() > max;
+                last = more ? names.get(max - 1) : "";
+                return AsyncLoop.each(
+                        names.stream()
+                                .limit(max)
+                                .gather(Gatherers.windowFixed(BATCH))
+                                .toList(),
+                        batch -> call.buckets()
+                                .findAll(user.tenant(), batch)
+                                .thenAccept(found -> found.forEach(this::write)));
+            });
+        }
+
+        CompletableFuture<Void> addOfTenant(Predicate<Bucket> visible) {
+            return AsyncLoop.follow(
+                    after,
+                    from -> call.buckets()
+                            .ofTenant(user.tenant(), prefix, from, BATCH)
+                            .thenApply(batch -> add(batch, visible)));
+        }
+
+        /**
+         * Adds the visible buckets of a batch. Returns the name after which to read on, or nothing at the page's end.
+         */
+        private Optional<String> add(List<Bucket> batch, Predicate<Bucket> visible) {
+            for (Bucket bucket : batch) {
+                boolean shown = visible.test(bucket);
+                more = shown ? count == max : call.budget().isSpent();
+                if (more) {
+                    S3Error.INVALID_REQUEST.throwIf(
+                            count == 0, "Your policies are too costly to evaluate for so many buckets. Use a prefix.");
+                    return Optional.empty();
+                }
+                if (shown) {
+                    count++;
+                    last = bucket.name();
+                    write(bucket);
                 }
             }
-        });
+            return batch.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(batch.getLast().name());
+        }
+
+        private void write(Bucket bucket) {
+            String region = call.query().get("bucket-region", "");
+            if (region.isEmpty()
+                    || region.equals(call.gateway().location(bucket).region())) {
+                xml.start("Bucket").text("Name", bucket.name()).text("CreationDate", bucket.created());
+                xml.optional("BucketRegion", region).end("Bucket");
+            }
+        }
+
+        Response finish() {
+            xml.end("Buckets").optional("Prefix", prefix).optional("ContinuationToken", more ? last : "");
+            return XmlResponses.xml(xml.end("ListAllMyBucketsResult"));
+        }
     }
 }

@@ -87,7 +87,8 @@ public final class CompleteMultipartUpload implements S3Operation {
                 upload,
                 stored -> {
                     List<UploadedPart> parts = choose(stored, named);
-                    return new MultipartUploads.ObjectToAssemble(parts, etag(parts), attributes(call, upload, parts));
+                    return new MultipartUploads.ObjectToAssemble(
+                            parts, UploadedPart.objectEtag(parts), attributes(call, upload, parts));
                 },
                 WriteConditions.of(call));
     }
@@ -150,12 +151,6 @@ public final class CompleteMultipartUpload implements S3Operation {
             parts.add(part);
         }
         return parts;
-    }
-
-    /** Returns the MD5 of the parts' MD5s and the number of parts. */
-    private static String etag(List<UploadedPart> parts) {
-        Bytes sums = Bytes.concat(parts.stream().map(p -> Bytes.ofHex(p.etag())).toList());
-        return ChecksumAlgorithm.MD5.of(sums).hex() + "-" + parts.size();
     }
 
     /** Makes retries idempotent: on NoSuchUpload, returns the current object version if this upload created it. */

@@ -43,8 +43,7 @@ public final class UploadPartCopy implements S3Operation {
             throw S3Error.INVALID_RANGE.exception("The copy range lies outside of the source object.");
         }
         ChecksumAlgorithm wanted = MultipartChecksumKind.of(upload).algorithm();
-        return source.read(call, from, length, wanted)
-                .thenCompose(body -> {
+        return source.read(call, from, length, wanted, body -> {
                     call.keepAlive().start(source.responseHeaders(upload.attributes()));
                     return ServerSideEncryption.ofParts(call, upload)
                             .thenCompose(key -> uploads.putPart(

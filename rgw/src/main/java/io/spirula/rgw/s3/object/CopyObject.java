@@ -60,7 +60,7 @@ public final class CopyObject implements S3Operation {
                     attributes.putIfAbsent(name, value);
                 }
             });
-            return source.read(call, 0, original.size(), checksum).thenCompose(body -> {
+            return source.read(call, 0, original.size(), checksum, body -> {
                 call.keepAlive().start(source.responseHeaders(attributes));
                 NewObjectMetadata draft = new NewObjectMetadata(
                         object.acl().owner(),

@@ -16,9 +16,11 @@ import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.configuration.RequestPayment;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.stream.FutureFailures;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The version that a copy reads: the header x-amz-copy-source. */
@@ -44,17 +46,24 @@ public record CopySource(
     }
 
     /**
-     * Returns a range of the data, decrypted.
+     * Passes a range of the data, decrypted, to {@code use}. Closes the stream afterwards, also if the copy was refused
+     * before it read anything: an open stream holds memory that no budget counts.
      *
      * @param wanted the algorithm of a checksum to compute, or null
      */
-    public CompletableFuture<ChecksummedBody> read(
-            RequestContext call, long from, long length, @Nullable ChecksumAlgorithm wanted) {
+    public <T> CompletableFuture<T> read(
+            RequestContext call,
+            long from,
+            long length,
+            @Nullable ChecksumAlgorithm wanted,
+            Function<ChecksummedBody, CompletableFuture<T>> use) {
         call.checkSize(length);
         List<ChecksumAlgorithm> algorithms = wanted == null ? List.of() : List.of(wanted);
         return ServerSideEncryption.ofSource(call, version)
                 .thenCompose(dataKey -> objects.read(key, version, dataKey, from, length))
-                .thenApply(data -> new ChecksummedBody(data, new Headers(), new Headers(), algorithms));
+                .thenApply(data -> new ChecksummedBody(data, new Headers(), new Headers(), algorithms))
+                .thenCompose(
+                        body -> FutureFailures.attempt(() -> use.apply(body)).whenComplete((_, _) -> body.close()));
     }
 
     /** Finds the source, and checks that the sender may read it and that the copy's conditions hold. */

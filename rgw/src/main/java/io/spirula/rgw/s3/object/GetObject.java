@@ -117,18 +117,18 @@ public final class GetObject implements S3Operation {
         long from = range == null ? 0 : range.from();
         long length = range == null ? version.size() : range.length();
         boolean head = call.request().method().equals("HEAD");
-        CompletableFuture<ByteSource> data = ServerSideEncryption.ofRead(call, version)
+        Response response = Response.of(range == null ? 200 : 206);
+        ObjectHeaders.write(response, call, version);
+        ExpirationHeaders.write(response, call, version);
+        if (range != null) {
+            response.with("content-range", range.contentRange(version.size()));
+        }
+        ServerSideEncryption.write(response, version.attributes());
+        // The stream is opened last, because nothing would close it after a failure.
+        return ServerSideEncryption.ofRead(call, version)
                 .thenCompose(key -> head
                         ? CompletableFuture.completedFuture(ByteSource.EMPTY)
-                        : call.objects().read(call.key(), version, key, from, length));
-        return data.thenApply(body -> {
-            Response response = new Response(range == null ? 200 : 206, new Headers(), body, length);
-            ObjectHeaders.write(response, call, version);
-            ExpirationHeaders.write(response, call, version);
-            if (range != null) {
-                response.with("content-range", range.contentRange(version.size()));
-            }
-            return ServerSideEncryption.write(response, version.attributes());
-        });
+                        : call.objects().read(call.key(), version, key, from, length))
+                .thenApply(body -> new Response(response.status(), response.headers(), body, length));
     }
 }

@@ -100,12 +100,8 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
     private CompletableFuture<Void> operate(Bytes object, WriteOperation operation) {
         return pool.get()
                 .thenCompose(io -> RadosInternals.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
-                .handle((result, error) -> {
-                    if (error != null) {
-                        throw RadosErrors.of(error);
-                    }
-                    return null;
-                });
+                .handle(RadosErrors::translate)
+                .thenAccept(_ -> {});
     }
 
     @Override
