@@ -20,8 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -241,21 +243,25 @@ public record ImageView(
             layout.forEachExtent(
                     Math.min(offset, sizeBytes),
                     target.length,
-                    extent -> reads.add(() -> read(extent, target, offset)));
+                    extent -> reads.add(() -> read(extent, () -> target, offset)));
         }
         return Bytes.wrap(target);
     }
 
-    /** Returns the parent's data for an {@linkplain #inherited inherited} extent. */
+    /**
+     * Returns the parent's data for an {@linkplain #inherited inherited} extent; nothing if no ancestor has an object
+     * there.
+     */
     CompletableFuture<Bytes> readParent(ObjectExtent extent) {
-        byte[] target = new byte[extent.length()];
+        AtomicReference<byte[]> found = new AtomicReference<>(new byte[0]);
+        Supplier<byte[]> target = () -> found.updateAndGet(old -> old.length == 0 ? new byte[extent.length()] : old);
         List<CompletableFuture<Void>> reads = new ArrayList<>();
         layout.forEachPart(extent, (offset, from, length) -> readParent(offset, length, target, offset - from, reads));
-        return RequestWindow.all(reads).thenApply(done -> Bytes.wrap(target));
+        return RequestWindow.all(reads).thenApply(done -> Bytes.wrap(Objects.requireNonNull(found.get())));
     }
 
     private void readParent(
-            long offset, int length, byte[] target, long targetOffset, List<CompletableFuture<Void>> reads) {
+            long offset, int length, Supplier<byte[]> target, long targetOffset, List<CompletableFuture<Void>> reads) {
         ImageView source = Objects.requireNonNull(parent);
         source.layout.forEachExtent(offset, length, extent -> reads.add(source.read(extent, target, targetOffset)));
     }
@@ -264,15 +270,19 @@ public record ImageView(
      * Reads an extent into an array of zeros. The object map is not consulted: a client that has been fenced without
      * noticing would take new data for a hole.
      *
+     * @param target returns the array; is called only for objects that exist
      * @param targetOffset the offset in the image to which the array's first byte corresponds
      */
-    private CompletableFuture<Void> read(ObjectExtent extent, byte[] target, long targetOffset) {
+    private CompletableFuture<Void> read(ObjectExtent extent, Supplier<byte[]> target, long targetOffset) {
         CompletableFuture<Void> own = objects()
                 .read(objectName(extent.object()), extent.offset(), extent.length())
-                .thenAccept(stored -> layout.forEachPart(
-                        new ObjectExtent(extent.object(), extent.offset(), stored.size()),
-                        (offset, from, length) ->
-                                stored.slice(from, length).copyTo(target, (int) (offset - targetOffset))));
+                .thenAccept(stored -> {
+                    byte[] array = target.get();
+                    layout.forEachPart(
+                            new ObjectExtent(extent.object(), extent.offset(), stored.size()),
+                            (offset, from, length) ->
+                                    stored.slice(from, length).copyTo(array, (int) (offset - targetOffset)));
+                });
         return RadosCalls.ifAbsent(own, () -> {
             List<CompletableFuture<Void>> reads = new ArrayList<>();
             layout.forEachPart(

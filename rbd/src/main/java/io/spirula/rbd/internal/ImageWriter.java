@@ -13,6 +13,7 @@ import io.spirula.librados.internal.RadosCalls;
 import io.spirula.rbd.internal.ImageLayout.ObjectExtent;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.DoubleConsumer;
 import java.util.function.Function;
@@ -187,14 +188,19 @@ final class ImageWriter {
     }
 
     /**
-     * Creates an object with the parent's data, unless it exists by then or that data is all zeros. The write has an
-     * empty snap context, so that the object also appears in all snapshots.
+     * Creates an object with the parent's data, unless it exists by then or is not needed. The write has an empty snap
+     * context, so that the object also appears in all snapshots.
      */
     private CompletableFuture<Void> copyUp(long object) {
         return view.readParent(view.inherited(new ObjectExtent(object, 0, layout.objectSize())))
                 .thenCompose(data -> {
                     int end = endOfData(data);
-                    if (end == 0) {
+                    // Zeros that hide a grandparent's data need an object: other clients still read through the old
+                    // ancestors
+                    // after a flatten, and would find that data once the parent is removed.
+                    boolean mayHideData = !data.isEmpty()
+                            && Objects.requireNonNull(view.parent()).parent() != null;
+                    if (end == 0 && !mayHideData) {
                         return CompletableFuture.allOf();
                     }
                     WriteOperation operation = new WriteOperation();
