@@ -27,15 +27,12 @@ import io.spirula.common.message.cephfs.ClientRequestForward;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.ClientSnap;
 import io.spirula.common.message.cephfs.RankMessage;
-import io.spirula.common.message.mgr.MgrBeacon;
 import io.spirula.common.message.mgr.MgrClose;
 import io.spirula.common.message.mgr.MgrCommand;
 import io.spirula.common.message.mgr.MgrCommandReply;
 import io.spirula.common.message.mgr.MgrConfigure;
-import io.spirula.common.message.mgr.MgrDigest;
 import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.message.mgr.MgrReport;
-import io.spirula.common.message.mgr.MonMgrReport;
 import io.spirula.common.message.mon.Auth;
 import io.spirula.common.message.mon.AuthReply;
 import io.spirula.common.message.mon.ConfigMessage;
@@ -133,10 +130,7 @@ public final class MessageRegistry {
             sentByAll(MgrOpen.TYPE),
             sentBy(MgrConfigure.TYPE, MGR),
             sentByAll(MgrReport.TYPE),
-            sentBy(MgrBeacon.TYPE, MGR),
             sentBy(MgrMapMessage.TYPE, MON),
-            sentBy(MgrDigest.TYPE, MON),
-            sentBy(MonMgrReport.TYPE, MGR),
             sentBy(ServiceMapMessage.TYPE, MON),
             sentByAll(MgrClose.TYPE),
             sentByAll(MgrCommand.TYPE),

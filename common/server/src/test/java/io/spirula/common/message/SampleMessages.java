@@ -33,7 +33,6 @@ import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.op.RequestRedirect;
 import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.message.osd.OsdSpace;
-import io.spirula.common.message.osd.PgStatsAck;
 import io.spirula.common.message.pg.OsdEcSubOpRead;
 import io.spirula.common.message.pg.OsdEcSubOpReadReply;
 import io.spirula.common.message.pg.OsdForceRecovery;
@@ -130,7 +129,6 @@ final class SampleMessages {
                 new RemoveSnaps(Map.of(2, List.of(3L, 4L))),
                 new ConfigMessage(Map.of("a", "b", "c", "d")),
                 new PoolOpReply(5, 1, FSID, 0, 7, BLOB),
-                new PgStatsAck(3, 1, Map.of(PG.pg(), VERSION)),
                 new MgrClose("3", "osd"),
                 new MonHealthChecks(
                         4,

@@ -6,7 +6,6 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.message.mgr.MonMgrReport;
 import io.spirula.common.message.mon.GetPoolStatsReply;
 import io.spirula.common.message.op.ObjectOpResult;
 import io.spirula.common.message.op.OsdOpCode;
@@ -47,6 +46,7 @@ import io.spirula.common.pg.stats.PoolStats;
 import io.spirula.common.pg.stats.StoreStatfs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +80,7 @@ class StructuresTest {
                 .values()
                 .iterator()
                 .next();
+        var check = new HealthChecks.Check(HealthChecks.Severity.WARN, "1 osds down", List.of("osd.1 is down"), 1);
         return List.of(
                 new Sample<>(PgInfo.CODEC, info.info()),
                 new Sample<>(PgStats.CODEC, info.info().stats()),
@@ -100,8 +101,7 @@ class StructuresTest {
                 new Sample<>(StoreStatfs.CODEC, report.osdStat().statfs()),
                 new Sample<>(PoolStats.CODEC, pool),
                 new Sample<>(OsdSuperblock.CODEC, recorded(OsdBoot.class).get(0).superblock()),
-                new Sample<>(
-                        HealthChecks.CODEC, recorded(MonMgrReport.class).get(0).healthChecks()));
+                new Sample<>(HealthChecks.CODEC, new HealthChecks(Map.of("OSD_DOWN", check))));
     }
 
     private static <M extends Message> List<M> recorded(Class<M> type) {

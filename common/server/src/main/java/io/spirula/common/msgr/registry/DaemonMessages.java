@@ -17,7 +17,6 @@ import io.spirula.common.message.osd.OsdPgReadyToMerge;
 import io.spirula.common.message.osd.OsdPgTemp;
 import io.spirula.common.message.osd.OsdPing;
 import io.spirula.common.message.osd.OsdSpace;
-import io.spirula.common.message.osd.PgStatsAck;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.message.pg.BackfillReserve;
 import io.spirula.common.message.pg.OsdEcSubOpRead;
@@ -38,8 +37,6 @@ import io.spirula.common.message.pg.OsdPgQuery2;
 import io.spirula.common.message.pg.OsdPgRemove;
 import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.message.pg.OsdPgTrim;
-import io.spirula.common.message.pg.OsdPgUpdateLogMissing;
-import io.spirula.common.message.pg.OsdPgUpdateLogMissingReply;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.message.pg.OsdRepOpReply;
 import io.spirula.common.message.pg.OsdRepScrub;
@@ -90,7 +87,6 @@ public final class DaemonMessages {
             sentBy(OsdPgRemove.TYPE, OSD),
             sentBy(OsdPgTrim.TYPE, OSD),
             sentBy(PgStatsReport.TYPE, OSD),
-            sentBy(PgStatsAck.TYPE, MON, MGR),
             sentBy(OsdScrubReserve.TYPE, OSD),
             sentBy(OsdRepScrub.TYPE, OSD),
             sentBy(OsdPgScan.TYPE, OSD),
@@ -106,8 +102,6 @@ public final class DaemonMessages {
             sentBy(OsdRepOpReply.TYPE, OSD),
             sentBy(OsdReplicaLeaseRequest.TYPE, OSD),
             sentBy(OsdReplicaLeaseReply.TYPE, OSD),
-            sentBy(OsdPgUpdateLogMissing.TYPE, OSD),
-            sentBy(OsdPgUpdateLogMissingReply.TYPE, OSD),
             sentBy(OsdPgCreated.TYPE, OSD),
             sentBy(OsdRepScrubMap.TYPE, OSD),
             sentBy(OsdPgCreate2.TYPE, MON),
