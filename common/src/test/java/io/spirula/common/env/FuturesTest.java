@@ -32,15 +32,6 @@ class FuturesTest {
         assertThat(reactor).isEmpty();
     }
 
-    @Test
-    void theReactorThrowsTheFailureOfAChainThatMustSucceed() {
-        RuntimeException failure = new IllegalStateException("no reply");
-        Futures.expectSuccess(CompletableFuture.completedFuture(1), reactor::add);
-        Futures.expectSuccess(CompletableFuture.failedFuture(failure).thenRun(() -> {}), reactor::add);
-
-        assertThat(reactor).hasSize(1);
-        assertThatThrownBy(reactor.getFirst()::run).isSameAs(failure);
-    }
 
     @Test
     void resultsAndFailuresAreForwarded() {

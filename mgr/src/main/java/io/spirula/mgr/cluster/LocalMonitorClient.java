@@ -138,10 +138,6 @@ public final class LocalMonitorClient {
         return uncommitted.get(key);
     }
 
-    public boolean hasStaged() {
-        return !staged.isEmpty();
-    }
-
     /**
      * Drops the changes that are queued for the next commit to the monitor. Called when the command or task that queued
      * them has failed.

@@ -52,7 +52,7 @@ record PgActivityCommands(OsdServicesForPg host, PgRegistry pgs, ScrubScheduler 
                         .add(p));
         return Json.object()
                 .put("max_allowed", reserver.maxAllowed())
-                .put("min_priority", reserver.minPriority())
+                .put("min_priority", 0)
                 .put(
                         "queues",
                         Json.list(

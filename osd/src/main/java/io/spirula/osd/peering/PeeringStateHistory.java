@@ -21,7 +21,7 @@ final class PeeringStateHistory {
         if (from.cephName().equals(to.cephName())) {
             return;
         }
-        transitions.addLast(new PgPeering.PastStateTransition(epoch, from.cephName(), to.cephName(), now));
+        transitions.addLast(new PgPeering.PastStateTransition(epoch, to.cephName(), now));
         if (transitions.size() > REMEMBERED_TRANSITIONS) {
             transitions.removeFirst();
         }

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PgPeering {
     /** A past change of the PG's peering state. */
-    public record PastStateTransition(int epoch, String from, String to, Instant at) {}
+    public record PastStateTransition(int epoch, String to, Instant at) {}
 
     /**
      * The stored state of a PG.

@@ -38,7 +38,6 @@ public final class AsyncReserver<T extends Comparable<T>> {
     private final List<Entry<T>> unannounced = new ArrayList<>();
 
     private int maxAllowed;
-    private int minPriority;
 
     /**
      * Creates a reserver with no reservations granted.
@@ -54,12 +53,6 @@ public final class AsyncReserver<T extends Comparable<T>> {
     /** Changes the maximum number of concurrent reservations, and grants or preempts reservations accordingly. */
     public void maxAllowed(int reservations) {
         maxAllowed = reservations;
-        settle();
-    }
-
-    /** Sets the lowest priority that gets a reservation. */
-    public void minPriority(int priority) {
-        minPriority = priority;
         settle();
     }
 
@@ -98,14 +91,11 @@ public final class AsyncReserver<T extends Comparable<T>> {
 
     private void settle() {
         Entry<T> least = leastOfHeld();
-        while (least != null && (held.size() > maxAllowed || least.priority < minPriority)) {
+        while (least != null && held.size() > maxAllowed) {
             preempt(least);
             least = leastOfHeld();
         }
         for (Entry<T> next : waiting()) {
-            if (next.priority < minPriority) {
-                return;
-            }
             least = leastOfHeld();
             if (held.size() >= maxAllowed && least != null && least.priority < next.priority) {
                 preempt(least);
@@ -148,10 +138,6 @@ public final class AsyncReserver<T extends Comparable<T>> {
 
     public int maxAllowed() {
         return maxAllowed;
-    }
-
-    public int minPriority() {
-        return minPriority;
     }
 
     /** Returns the items that have a reservation. */

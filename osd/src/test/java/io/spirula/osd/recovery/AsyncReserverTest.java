@@ -29,15 +29,13 @@ class AsyncReserverTest {
     /**
      * Runs the steps of a script. {@code a180} requests a reservation for a with priority 180, and {@code a180!} one
      * that cannot be preempted. {@code a=254} changes the priority, and {@code ~a} cancels the reservation or the
-     * request. {@code max=2} and {@code min=150} set the number of reservations and the least priority.
+     * request. {@code max=2} sets the number of reservations.
      */
     private void play(String script) {
         for (String step : script.split(" ")) {
             String item = step.substring(0, 1);
             if (step.startsWith("max=")) {
                 reserver.maxAllowed(Integer.parseInt(step.substring(4)));
-            } else if (step.startsWith("min=")) {
-                reserver.minPriority(Integer.parseInt(step.substring(4)));
             } else if (step.startsWith("~")) {
                 reserver.cancel(step.substring(1));
             } else if (step.contains("=")) {
@@ -62,9 +60,7 @@ class AsyncReserverTest {
         "a lower maximum takes effect at once, max=2 a100 b140 max=1, +a +b -a, b, ''",
         "a raised priority may preempt, a180 b100 c140 b=254, +a -a +b, b, c",
         "a lowered priority may be preempted, a180 b140 a=100, +a -a +b, b, ''",
-        "a cancelled request is not granted, a180 b180 ~b ~a, +a, '', ''",
-        "no reservation is granted below the least priority, min=150 a100 b180 ~b, +b, '', a",
-        "a raised least priority preempts, a100 min=150 min=0, +a -a, '', ''"
+        "a cancelled request is not granted, a180 b180 ~b ~a, +a, '', ''"
     })
     void reservationsAreGrantedByPriority(String what, String script, String toldInOrder, String holders, String line) {
         play(script);

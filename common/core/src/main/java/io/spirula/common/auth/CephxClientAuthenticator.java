@@ -96,10 +96,6 @@ public final class CephxClientAuthenticator implements AuthClient {
         rotatingKeys.set(RotatingSecrets.EMPTY);
     }
 
-    public boolean hasTicketFor(EntityType service) {
-        return method == AuthMethod.NONE || tickets.has(service);
-    }
-
     /**
      * Returns whether a daemon's rotating secrets are missing or due for renewal. Always false with the method
      * {@code none}, and for clients, which check no tickets.

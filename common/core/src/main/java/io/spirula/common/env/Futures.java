@@ -35,18 +35,6 @@ public final class Futures {
         observe(future, callback, bug -> reactor.execute(() -> rethrow(bug)));
     }
 
-    /**
-     * Watches a future that is not expected to fail. If it does fail, its exception is rethrown on the reactor instead
-     * of going unnoticed.
-     */
-    public static void expectSuccess(CompletionStage<?> future, Executor reactor) {
-        whenDone(future, reactor, (value, error) -> {
-            if (error != null) {
-                rethrow(error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
-            }
-        });
-    }
-
     /** Completes {@code target} with the result or the failure of {@code source}. */
     public static <T> void forward(CompletionStage<? extends T> source, CompletableFuture<T> target) {
         whenDone(source, (value, error) -> {

@@ -89,10 +89,6 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
         return new EntityAddr(kind, nonce, host, newPort);
     }
 
-    public EntityAddr withHost(InetAddress address) {
-        return new EntityAddr(kind, nonce, IpAddressFormat.of(address), port);
-    }
-
     private void encode(Encoder out) {
         out.u8(1);
         out.struct(1, 1, body -> {

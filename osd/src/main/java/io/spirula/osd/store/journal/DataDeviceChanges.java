@@ -12,7 +12,6 @@ import java.util.List;
  * @param freed the blocks that have lost their last reference
  */
 public record DataDeviceChanges(List<BlockWrite> direct, List<BlockWrite> deferred, List<BlockRange> freed) {
-    public static final DataDeviceChanges NONE = new DataDeviceChanges(List.of(), List.of(), List.of());
 
     /** Returns the length of the direct writes in bytes. */
     public long directBytes() {

@@ -107,7 +107,7 @@ public final class SimulatedDisk {
     }
 
     /** The counts of a file's operations. */
-    public record IoCounters(long reads, long readBytes, long writes, long writtenBytes, long syncs) {}
+    public record IoCounters(long reads, long readBytes, long writes, long writtenBytes) {}
 
     /** A file on the disk. */
     public final class File implements BlockFile {
@@ -124,13 +124,12 @@ public final class SimulatedDisk {
         private long readBytes;
         private long writes;
         private long writtenBytes;
-        private long syncs;
 
         private File() {}
 
         public IoCounters counts() {
             synchronized (SimulatedDisk.this) {
-                return new IoCounters(reads, readBytes, writes, writtenBytes, syncs);
+                return new IoCounters(reads, readBytes, writes, writtenBytes);
             }
         }
 
@@ -264,7 +263,6 @@ public final class SimulatedDisk {
         public void sync() throws IOException {
             synchronized (SimulatedDisk.this) {
                 boolean fails = fails();
-                syncs++;
                 if (!fails || fault == Fault.POWER_FAILURE_AFTER) {
                     unsynced.clear();
                 }

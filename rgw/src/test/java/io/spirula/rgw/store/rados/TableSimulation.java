@@ -52,10 +52,11 @@ abstract class TableSimulation {
 
     /** Ignores a call's result. A failure that is not the store's fails the test. */
     void inBackground(CompletableFuture<?> call) {
-        Futures.expectSuccess(
-                call.thenAccept(x -> {})
-                        .exceptionallyCompose(FutureFailures.on(StoreException.class, CompletableFuture::allOf)),
-                reactor);
+        Futures.whenDone(call, reactor, (_, error) -> {
+            if (error != null && !(FutureFailures.cause(error) instanceof StoreException)) {
+                throw new AssertionError(error);
+            }
+        });
     }
 
     /** A gateway with several clients that create objects, remove them, and increment numbers. */

@@ -11,22 +11,17 @@ import java.util.TreeMap;
 /**
  * A health warning in a metadata server's beacon, which the monitors show as a health check. Ceph: MDSHealthMetric.
  *
- * @param kind one of the constants of this class
+ * @param kind Ceph's mds_metric_t; the constants of this class are those that Spirula raises
  */
 public record MdsHealthMetric(int kind, HealthChecks.Severity severity, String message, Map<String, String> metadata) {
     public static final int TRIM = 1;
     public static final int CLIENT_RECALL = 2;
     public static final int CLIENT_LATE_RELEASE = 3;
-    public static final int CLIENT_RECALL_MANY = 4;
-    public static final int CLIENT_LATE_RELEASE_MANY = 5;
-    public static final int CLIENT_OLDEST_TID = 6;
-    public static final int CLIENT_OLDEST_TID_MANY = 7;
     public static final int DAMAGE = 8;
     public static final int READ_ONLY = 9;
     public static final int SLOW_REQUEST = 10;
     public static final int CACHE_OVERSIZED = 11;
     public static final int SLOW_METADATA_IO = 12;
-    public static final int CLIENTS_LAGGY = 13;
 
     public static final Codec<MdsHealthMetric> CODEC =
             Codec.struct(1, 1, MdsHealthMetric::encode, MdsHealthMetric::decode);

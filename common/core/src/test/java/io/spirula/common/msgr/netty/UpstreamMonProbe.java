@@ -59,7 +59,7 @@ final class UpstreamMonProbe {
                         answer.complete("monmap " + payload.front().size() + " from " + connection + " features "
                                 + Long.toHexString(connection.peerFeatures()) + " self " + messenger.self() + " at "
                                 + messenger.addrs()
-                                + " osd ticket " + auth.hasTicketFor(EntityType.OSD) + " gid " + auth.globalId());
+                                + " gid " + auth.globalId());
                     }
                 }
 
