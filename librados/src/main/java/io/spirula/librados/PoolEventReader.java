@@ -1,6 +1,7 @@
 package io.spirula.librados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.event.ObjectEvent;
 import io.spirula.common.event.WriteEventObjectNames;
 import io.spirula.common.maps.pool.PgPool;
@@ -126,7 +127,7 @@ final class PoolEventReader {
     private static <T> CompletableFuture<Void> all(Iterable<T> items, Function<T, CompletableFuture<?>> start) {
         List<CompletableFuture<?>> started = new ArrayList<>();
         items.forEach(item -> started.add(start.apply(item)));
-        return CompletableFuture.allOf(started.toArray(CompletableFuture[]::new));
+        return Futures.all(started);
     }
 
     private AsyncIoCtx at(Bytes locator) {

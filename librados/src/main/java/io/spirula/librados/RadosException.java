@@ -1,10 +1,9 @@
 package io.spirula.librados;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.monclient.MonClientException;
 import io.spirula.common.types.Errno;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -115,11 +114,7 @@ public sealed class RadosException extends RuntimeException {
      * @return the RadosException in it; any other exception becomes an EIO
      */
     public static RadosException of(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Futures.cause(failure);
         return switch (cause) {
             case RadosException e -> e;
             case MonClientException e ->

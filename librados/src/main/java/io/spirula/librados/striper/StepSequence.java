@@ -2,7 +2,6 @@ package io.spirula.librados.striper;
 
 import io.spirula.common.env.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -29,10 +28,7 @@ final class StepSequence {
                 .thenComposeAsync(v -> step.get(), executor)
                 .exceptionallyComposeAsync(
                         error -> {
-                            failed.accept(
-                                    error instanceof CompletionException && error.getCause() != null
-                                            ? error.getCause()
-                                            : error);
+                            failed.accept(Futures.cause(error));
                             return StripedParts.nothing();
                         },
                         executor);

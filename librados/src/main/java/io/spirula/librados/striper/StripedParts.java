@@ -20,7 +20,6 @@ import io.spirula.librados.Step;
 import io.spirula.librados.WriteOperation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -162,7 +161,7 @@ final class StripedParts {
     CompletableFuture<Void> prepareWrite(StripeLayout layout, long offset, int length, boolean extend) {
         int alignment = RadosInternals.appendAlignment(io);
         List<StripeLayout.Extent> checked = alignment == 0 ? List.of() : layout.extents(offset, length);
-        return all(checked.stream()
+        return Futures.all(checked.stream()
                         .map(extent -> checkAppends(extent, alignment))
                         .toList())
                 .thenCompose(v -> extend ? extend(offset + length) : nothing());
@@ -243,7 +242,7 @@ final class StripedParts {
                             ? to.writeFull(part(extent.object()), slices)
                             : to.write(part(extent.object()), extent.offset(), slices));
         }
-        return all(writes);
+        return Futures.all(writes);
     }
 
     /** Reads a range that lies within the object's size. Holes read as zeros. */
@@ -255,7 +254,7 @@ final class StripedParts {
                         Errno.ENOENT,
                         () -> completedFuture(Bytes.EMPTY)))
                 .toList();
-        return all(reads).thenApply(v -> {
+        return Futures.all(reads).thenApply(v -> {
             if (reads.size() == 1 && reads.getFirst().join().size() == length) {
                 return reads.getFirst().join();
             }
@@ -358,7 +357,7 @@ final class StripedParts {
         for (long n = to - 1; n >= from && batch.size() < BATCH; n--) {
             batch.add(completedFuture(n).thenCompose(operation::apply));
         }
-        Futures.whenDone(all(batch), (v, error) -> {
+        Futures.whenDone(Futures.all(batch), (v, error) -> {
             if (error != null) {
                 result.completeExceptionally(error);
             } else if (batch.size() < BATCH) {
@@ -375,10 +374,6 @@ final class StripedParts {
 
     static CompletableFuture<Void> done(CompletableFuture<?> call) {
         return CompletableFuture.allOf(call);
-    }
-
-    static CompletableFuture<Void> all(Collection<? extends CompletableFuture<?>> calls) {
-        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
     }
 
     /** Returns a future that succeeds when a call has ended in any way. */

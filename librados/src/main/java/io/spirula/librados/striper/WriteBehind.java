@@ -1,6 +1,7 @@
 package io.spirula.librados.striper;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +102,7 @@ final class WriteBehind {
 
     /** Completes when all writes have ended in any way. */
     CompletableFuture<Void> settle() {
-        return StripedParts.settled(StripedParts.all(inFlight));
+        return StripedParts.settled(Futures.all(inFlight));
     }
 
     private CompletableFuture<Void> awaitAllBut(int most) {

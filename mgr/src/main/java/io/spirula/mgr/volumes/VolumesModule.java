@@ -9,6 +9,7 @@ import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.config.Config;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsMap;
@@ -28,7 +29,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -133,7 +133,7 @@ public final class VolumesModule implements ManagerModule {
     }
 
     private static CommandHandlerResult refused(Throwable error) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = Futures.cause(error);
         if (cause instanceof CommandException r) {
             return CommandHandlerResult.refused(r.errno(), CommandInvocation.shown(r.text()));
         }

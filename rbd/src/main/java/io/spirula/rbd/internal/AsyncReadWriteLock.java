@@ -1,5 +1,6 @@
 package io.spirula.rbd.internal;
 
+import io.spirula.common.env.Futures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -43,7 +44,7 @@ final class AsyncReadWriteLock {
 
     /** Returns a future that completes when all who hold the lock now have released it. */
     synchronized CompletableFuture<Void> holdersGone() {
-        return RequestWindow.all(holders.stream().map(holder -> holder.closed).toList());
+        return Futures.all(holders.stream().map(holder -> holder.closed).toList());
     }
 
     private void update(Runnable change) {

@@ -1,5 +1,6 @@
 package io.spirula.rbd.internal;
 
+import io.spirula.common.env.Futures;
 import io.spirula.rbd.internal.ImageLayout.ObjectExtent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,7 +88,7 @@ public final class ImageDiff {
                         length,
                         extent -> queries.add(
                                 versions(extent.object()).thenCompose(versions -> collect(extent, versions, found))));
-        return RequestWindow.all(queries);
+        return Futures.all(queries);
     }
 
     private CompletableFuture<Void> collect(ObjectExtent extent, ObjectVersions versions, List<Change> found) {
@@ -110,7 +111,7 @@ public final class ImageDiff {
         } else {
             report(extent, dataEnd, oldDataEnd, dataEnd, found); // The overlap with the parent may have shrunk.
         }
-        return RequestWindow.all(queries);
+        return Futures.all(queries);
     }
 
     /** Returns the offset in an object from which an image has only zeros. */

@@ -191,8 +191,7 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
     }
 
     SnapContext snapContext() {
-        Decoder in = query("get_snapcontext");
-        return new SnapContext(in.u64(), in.list(Decoder::u64));
+        return query("get_snapcontext").get(SnapContext.CODEC);
     }
 
     /** Returns the ids of the snapshots, the oldest first. */

@@ -5,6 +5,7 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
@@ -257,7 +258,7 @@ public record ImageView(
         Supplier<byte[]> target = () -> found.updateAndGet(old -> old.length == 0 ? new byte[extent.length()] : old);
         List<CompletableFuture<Void>> reads = new ArrayList<>();
         layout.forEachPart(extent, (offset, from, length) -> readParent(offset, length, target, offset - from, reads));
-        return RequestWindow.all(reads).thenApply(done -> Bytes.wrap(Objects.requireNonNull(found.get())));
+        return Futures.all(reads).thenApply(done -> Bytes.wrap(Objects.requireNonNull(found.get())));
     }
 
     private void readParent(
@@ -288,7 +289,7 @@ public record ImageView(
             layout.forEachPart(
                     inherited(extent),
                     (offset, from, length) -> readParent(offset, length, target, targetOffset, reads));
-            return RequestWindow.all(reads);
+            return Futures.all(reads);
         });
     }
 

@@ -1,11 +1,11 @@
 package io.spirula.rbd.internal;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -36,14 +36,10 @@ final class RequestWindow implements AutoCloseable {
     /** Waits also on an interrupted thread, because a write must end before the exclusive lock is released. */
     @Override
     public void close() {
-        CompletableFuture<Void> all = all(inFlight);
+        CompletableFuture<Void> all = Futures.all(inFlight);
         while (!all.isDone()) {
             RadosCalls.ignoring(Errno.EINTR, () -> RadosInternals.awaitCleanup(io, () -> all));
         }
         RadosInternals.awaitCleanup(io, () -> all);
-    }
-
-    static CompletableFuture<Void> all(Collection<? extends CompletableFuture<?>> requests) {
-        return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new));
     }
 }

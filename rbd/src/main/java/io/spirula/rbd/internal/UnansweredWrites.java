@@ -1,6 +1,7 @@
 package io.spirula.rbd.internal;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
@@ -48,7 +49,7 @@ final class UnansweredWrites {
             barriers.add(RadosCalls.ifAbsent(CompletableFuture.allOf(barrier), CompletableFuture::allOf)
                     .thenRun(() -> forget(object, write)));
         });
-        return RequestWindow.all(barriers);
+        return Futures.all(barriers);
     }
 
     private synchronized Map<Bytes, Write> copy() {

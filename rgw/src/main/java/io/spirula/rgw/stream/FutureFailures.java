@@ -1,8 +1,7 @@
 package io.spirula.rgw.stream;
 
+import io.spirula.common.env.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,12 +12,7 @@ public final class FutureFailures {
 
     /** Returns the exception that a future failed with first, without the wrappers that later stages add. */
     public static Throwable cause(Throwable error) {
-        Throwable cause = error;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
+        return Futures.cause(error);
     }
 
     /** Returns the class and the message of the {@link #cause}, for a line of the log. */

@@ -1,8 +1,10 @@
 package io.spirula.common.env;
 
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -10,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Terminates chains of futures without losing exceptions. {@link CompletionStage#whenComplete} stores an exception of
- * its callback in another future, so a bug in the last callback of a chain goes unnoticed. These methods report it.
+ * Joins futures, and terminates their chains without losing exceptions. {@link CompletionStage#whenComplete} stores an
+ * exception of its callback in another future, so a bug in the last callback of a chain goes unnoticed. These methods
+ * report it.
  */
 public final class Futures {
     private static final Logger LOG = LoggerFactory.getLogger(Futures.class);
@@ -33,6 +36,21 @@ public final class Futures {
     public static <T> void whenDone(
             CompletionStage<T> future, Executor reactor, BiConsumer<? super T, ? super Throwable> callback) {
         observe(future, callback, bug -> reactor.execute(() -> rethrow(bug)));
+    }
+
+    /** Returns a future that completes when all the given ones have, and that fails then if any of them has. */
+    public static CompletableFuture<Void> all(Collection<? extends CompletableFuture<?>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Returns the exception that a future failed with first, without the wrappers that later stages add. */
+    public static Throwable cause(Throwable error) {
+        Throwable cause = error;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
     }
 
     /** Completes {@code target} with the result or the failure of {@code source}. */

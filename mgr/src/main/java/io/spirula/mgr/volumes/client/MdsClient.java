@@ -304,7 +304,7 @@ public final class MdsClient implements AutoCloseable {
             List<CompletableFuture<ClientReply>> replies =
                     requests.stream().map(sessions::submit).toList();
             Futures.forward(
-                    CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
+                    Futures.all(replies)
                             .thenApply(v -> replies.stream()
                                     .map(CompletableFuture::join)
                                     .toList()),

@@ -6,6 +6,7 @@ import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientReply;
@@ -402,7 +403,7 @@ final class SnapshotTreeCopier {
                     at = new DataCopyPosition(at.file, at.object, at.offset + PIECE_BYTES);
                 }
             }
-            runtime.await(CompletableFuture.allOf(pieces.toArray(CompletableFuture<?>[]::new)));
+            runtime.await(Futures.all(pieces));
             position = at;
         } catch (RadosException e) {
             throw new CommandException(e.errno(), "cannot copy data: " + e.getMessage());

@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.types.IntervalSet;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.NavigableSet;
@@ -91,11 +92,7 @@ final class PgPoolCodec {
         long[] words = new long[SHARD_WORDS];
         shards.forEach(shard -> words[shard / Long.SIZE] |= 1L << shard);
         for (long word : words) {
-            long rest = word;
-            for (; rest >>> 7 != 0; rest >>>= 7) {
-                o.u8((int) rest & 0x7f | 0x80);
-            }
-            o.u8((int) rest);
+            o.varint(word);
         }
     }
 
@@ -183,16 +180,7 @@ final class PgPoolCodec {
 
     private static NavigableSet<Integer> decodeShards(Decoder d) {
         long[] words = new long[SHARD_WORDS];
-        for (int i = 0; i < words.length; i++) {
-            int group = 0x80;
-            for (int shift = 0; group >= 0x80; shift += 7) {
-                if (shift >= Long.SIZE) {
-                    throw new MalformedInput("a set of shards with a word of more than 64 bits");
-                }
-                group = d.u8();
-                words[i] |= (group & 0x7fL) << shift;
-            }
-        }
+        Arrays.setAll(words, i -> d.varint());
         return Collections.unmodifiableNavigableSet(
                 new TreeSet<>(BitSet.valueOf(words).stream().boxed().toList()));
     }

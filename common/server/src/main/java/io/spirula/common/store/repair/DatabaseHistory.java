@@ -1,5 +1,7 @@
 package io.spirula.common.store.repair;
 
+import static io.spirula.common.store.repair.TableFileScrub.varint;
+
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -82,16 +84,5 @@ public final class DatabaseHistory {
             gap = "the changes " + (lastChange + 1) + " to " + (first - 1) + " are missing in its log or its MANIFEST";
         }
         lastChange = Math.max(lastChange, first + batch.getInt() - 1);
-    }
-
-    private static long varint(ByteBuffer in) {
-        long value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = in.get();
-            value |= (next & 0x7fL) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
     }
 }

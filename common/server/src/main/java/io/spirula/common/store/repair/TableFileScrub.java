@@ -237,7 +237,8 @@ public final class TableFileScrub {
         return new BlockHandle(varint(in), varint(in));
     }
 
-    private static long varint(ByteBuffer in) {
+    /** Reads a number in the variable-length encoding of RocksDB's files. */
+    static long varint(ByteBuffer in) {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
             byte next = in.get();
