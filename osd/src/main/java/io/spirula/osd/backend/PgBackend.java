@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and reads the objects of a placement group on all its OSDs. Callers do not know whether each OSD has a copy,
- * or a shard of an erasure code; {@code Redundancy} describes the relation between the OSDs' data. Ceph: PGBackend.
+ * or a shard of an erasure code; {@link io.spirula.osd.layout.RedundancyScheme} describes the relation between the
+ * OSDs' data. Ceph: PGBackend.
  */
 public interface PgBackend {
 

@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of a {@link PgWrite}, which the primary makes. It is the body of the message to the replicas, every OSD
@@ -39,7 +38,6 @@ final class WriteRecord {
     private final List<Bytes> data;
     private final PgWrite source;
     private final int[] changeEnds;
-    private @Nullable Segments segments;
 
     /** Encodes a write. */
     WriteRecord(PgWrite write) {
@@ -85,13 +83,11 @@ final class WriteRecord {
 
     /** Returns the segments of the message. A write without replicas needs neither them nor their checksum. */
     Segments segments() {
-        if (segments == null) {
-            Bytes all = Bytes.concat(data);
-            int checksum = all.crc32c(encoded.crc32c(-1));
-            ByteBuffer.wrap(head.backingArray()).order(ByteOrder.LITTLE_ENDIAN).putInt(encoded.size(), checksum);
-            segments = new Segments(head, all);
-        }
-        return segments;
+
+        Bytes all = Bytes.concat(data);
+        int checksum = all.crc32c(encoded.crc32c(-1));
+        ByteBuffer.wrap(head.backingArray()).order(ByteOrder.LITTLE_ENDIAN).putInt(encoded.size(), checksum);
+        return new Segments(head, all);
     }
 
     /**

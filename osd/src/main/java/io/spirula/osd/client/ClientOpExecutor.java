@@ -27,6 +27,7 @@ import io.spirula.osd.op.OpResourceBudget;
 import io.spirula.osd.op.PgObjectLister;
 import io.spirula.osd.pgcore.FreeSpaceLedger.SpaceAvailability;
 import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.SpaceRequirement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -446,7 +447,8 @@ final class ClientOpExecutor {
             context.release();
             return;
         }
-        if (changes && !hasSpace(op, execution, prepared)) {
+        SpaceRequirement need = changes ? WriteSpaceEstimator.of(pg.pool(), execution) : SpaceRequirement.NONE;
+        if (changes && !hasSpace(op, execution, need, prepared)) {
             return;
         }
         if (changes && op.message().hasFlag(OsdOp.FLAG_RETURNVEC)) {
@@ -462,7 +464,7 @@ final class ClientOpExecutor {
             outcomes = execution.codes();
         }
         if (changes) {
-            writes.submit(op, execution, prepared, result, outcomes, space.begin(execution));
+            writes.submit(op, execution, prepared, result, outcomes, space.begin(need));
             return;
         }
         boolean hasVersion = result >= 0 || op.traits().writes(); // as in Ceph, the reply to a failed read has none
@@ -485,10 +487,11 @@ final class ClientOpExecutor {
      * Returns whether there is space to submit a write now. Otherwise the write is refused, dropped, or waits and
      * blocks later requests on its object.
      */
-    private boolean hasSpace(ClientOp op, OpExecution execution, PgBackend.OldDataForOverwrite prepared) {
+    private boolean hasSpace(
+            ClientOp op, OpExecution execution, SpaceRequirement need, PgBackend.OldDataForOverwrite prepared) {
         ObjectContext context = execution.context();
         Object wait = new Object();
-        SpaceAvailability verdict = space.check(op, execution, () -> {
+        SpaceAvailability verdict = space.check(op, execution, need, () -> {
             executed(op, execution, prepared);
             context.open(wait);
         });

@@ -12,6 +12,7 @@ import io.spirula.osd.backend.PgWriteReplicator;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.pgcore.PgContext;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** The primary's side of reads from replicas: answers the requests of each {@link ReplicaLease}. */
 public final class ReplicaLeaseGranter {
@@ -54,7 +55,7 @@ public final class ReplicaLeaseGranter {
                 .findAny()
                 .orElse(null);
         if (object.equals(ObjectId.MIN) || replica == null || waiting >= WAITING_MAX || !isSettled(object)) {
-            reply(from, request, EVersion.MAX);
+            reply(from, replica, request, EVersion.MAX);
             return;
         }
         pg.requireOwn(object);
@@ -66,7 +67,7 @@ public final class ReplicaLeaseGranter {
             if (isSound && request.damaged() && context.exists()) {
                 pg.reportDamagedCopy(replica, object);
             }
-            reply(from, request, isSound ? context.summary().version() : EVersion.MAX);
+            reply(from, replica, request, isSound ? context.summary().version() : EVersion.MAX);
             context.release();
         });
         if (context.acquire(true, false, locked)) {
@@ -85,16 +86,14 @@ public final class ReplicaLeaseGranter {
     /**
      * Returns whether a replica may serve. It cannot know by itself of copies that a scrub or a check has found bad.
      */
-    private boolean mayGrant(int osd) {
+    private boolean mayGrant(PgShard replica) {
         return pg.isActive()
                 && pg.members().info().stats().stats().get(Counter.SCRUB_ERRORS) == 0
-                && pg.members().others().stream()
-                        .anyMatch(member -> member.osd() == osd
-                                && pg.members().missingAt(member).isEmpty());
+                && pg.members().missingAt(replica).isEmpty();
     }
 
-    private void reply(int to, OsdReplicaLeaseRequest request, EVersion version) {
-        Duration lease = mayGrant(to) ? pg.members().shareLease() : Duration.ZERO;
+    private void reply(int to, @Nullable PgShard replica, OsdReplicaLeaseRequest request, EVersion version) {
+        Duration lease = replica != null && mayGrant(replica) ? pg.members().shareLease() : Duration.ZERO;
         pg.osd()
                 .sendToOsd(
                         to,

@@ -95,8 +95,7 @@ final class WriteSpaceCheck {
      *
      * @param again runs after {@link SpaceAvailability#LATER}, when the write should be checked again
      */
-    SpaceAvailability check(ClientOp op, OpExecution execution, Runnable again) {
-        SpaceRequirement need = WriteSpaceEstimator.of(pg.pool(), execution);
+    SpaceAvailability check(ClientOp op, OpExecution execution, SpaceRequirement need, Runnable again) {
         boolean isPoolFull = poolHas(PoolFlag.FULL);
         boolean isForced = op.message().hasFlag(OsdOp.FLAG_FULL_FORCE);
         boolean isOfMds = isForced && isMds(op);
@@ -138,8 +137,7 @@ final class WriteSpaceCheck {
      * Reserves space for an in-flight write. Returns the callback that releases the reservation, which must run after
      * the commit.
      */
-    Runnable begin(OpExecution execution) {
-        SpaceRequirement need = WriteSpaceEstimator.of(pg.pool(), execution);
+    Runnable begin(SpaceRequirement need) {
         inFlight = inFlight.plus(need);
         ledger.begin(need);
         return () -> {
