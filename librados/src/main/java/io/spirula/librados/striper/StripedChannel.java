@@ -72,13 +72,14 @@ public final class StripedChannel implements SeekableByteChannel {
             throw RadosException.of(Errno.EROFS, "a snapshot cannot be changed: " + parts);
         }
         boolean mustBeNew = writes && options.contains(CREATE_NEW);
-        boolean isNew = (mustBeNew || writes && options.contains(CREATE)) && parts.await(parts::createIfMissing);
+        boolean mayCreate = mustBeNew || writes && options.contains(CREATE);
+        boolean isNew = mayCreate && parts.await(parts::createIfMissing);
         if (mustBeNew && !isNew) {
             throw RadosException.of(Errno.EEXIST, parts.toString());
         }
         if (writes && !isNew && options.contains(TRUNCATE_EXISTING)) {
             parts.await(() -> parts.truncate(0));
-        } else if (writes && !isNew) {
+        } else if (writes && !mayCreate) {
             parts.await(() -> parts.header().thenCompose(parts::finishTruncation));
         }
         ahead = ReadAhead.openBlocking(parts);

@@ -141,7 +141,10 @@ final class StripedParts {
         return done(data.operate(first, new StripedHeader(striper.layout, contents.size(), true).encode(creation)));
     }
 
-    /** Creates an empty object unless a complete one exists. Returns whether it has created one. */
+    /**
+     * Creates an empty object, or {@linkplain #finishTruncation finishes the truncation} of a complete one. Returns
+     * whether it has created one.
+     */
     CompletableFuture<Boolean> createIfMissing() {
         Supplier<CompletableFuture<Boolean>> creation =
                 () -> recover(create(Bytes.EMPTY).thenApply(v -> true), Errno.EEXIST, () -> completedFuture(false));
