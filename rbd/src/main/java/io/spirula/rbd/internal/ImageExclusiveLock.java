@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ImageExclusiveLock.class);
-    static final String NAME = "rbd_lock";
     private static final String TAG = "internal";
     private static final String COOKIE = "auto ";
     /**
@@ -57,7 +56,7 @@ record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseab
 
     /** Returns the request with which the owner of a watch takes the lock. */
     static LockRequest request(ImageHeader image, Watch watch) {
-        return LockRequest.of(NAME)
+        return LockRequest.of(ImageHeader.LOCK)
                 .withCookie(COOKIE + watch.cookie())
                 .withTag(TAG)
                 .withDescription(image.pool().isManager() ? DESCRIPTION : "")
@@ -79,7 +78,7 @@ record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseab
     static boolean breakAbandoned(ImageHeader image) {
         IoCtx io = image.pool().io();
         Bytes header = Bytes.of(image.header());
-        LockInfo lock = io.lockInfo(header, NAME);
+        LockInfo lock = io.lockInfo(header, ImageHeader.LOCK);
         if (lock.lockers().isEmpty()) {
             return true;
         }
@@ -94,7 +93,7 @@ record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseab
                     && io.listWatchers(header).stream().anyMatch(w -> w.client().equals(holder.client()))) {
                 return false;
             }
-            if (!io.lockInfo(header, NAME).lockers().containsKey(holder)) {
+            if (!io.lockInfo(header, ImageHeader.LOCK).lockers().containsKey(holder)) {
                 return true; // The owner has closed the image between the two queries.
             }
             String command =
@@ -108,7 +107,7 @@ record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseab
                         && holder.cookie().utf8().equals(COOKIE + w.cookie()))) {
             return false; // This client holds the lock for other work.
         }
-        RadosCalls.ifExists(() -> io.withFullTry().breakLock(header, NAME, holder));
+        RadosCalls.ifExists(() -> io.withFullTry().breakLock(header, ImageHeader.LOCK, holder));
         return true;
     }
 
@@ -121,7 +120,7 @@ record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseab
         try (watch) {
             RbdPoolNamespace pool = image.pool();
             if (image.exists()) {
-                pool.io().unlock(Bytes.of(image.header()), NAME, COOKIE + watch.cookie());
+                pool.io().unlock(Bytes.of(image.header()), ImageHeader.LOCK, COOKIE + watch.cookie());
                 pool.await(
                         new ImageWatcherNotifier(image).announce(ImageWatcherNotifier.RELEASED_LOCK, watch.cookie()));
             }

@@ -22,6 +22,9 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
     /** The snapshot id of the image's head. Ceph: CEPH_NOSNAP. */
     public static final long HEAD = -2;
 
+    /** The name of the lock on a header or an object map. Ceph: RBD_LOCK_NAME. */
+    public static final String LOCK = "rbd_lock";
+
     private static final int SNAPSHOTS_BYTES_MAX = 4 << 20;
     private static final int METADATA_A_PAGE = 64;
     private static final long METADATA_BYTES_MAX = 16 << 20;

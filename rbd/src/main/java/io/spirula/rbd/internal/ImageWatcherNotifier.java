@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * so that the owner of the exclusive lock replies only after it has done the work. Ceph: librbd/WatchNotifyTypes.h,
  * ImageWatcher.cc.
  */
-record ImageWatcherNotifier(ImageHeader image) {
+public record ImageWatcherNotifier(ImageHeader image) {
     static final int ACQUIRED_LOCK = 0;
     static final int RELEASED_LOCK = 1;
     static final int REQUEST_LOCK = 2;
@@ -37,8 +37,9 @@ record ImageWatcherNotifier(ImageHeader image) {
 
     private static final Duration HANDOVER = Duration.ofMillis(100);
 
-    void headerChanged() {
-        image.notifyWatchers(HEADER_UPDATE, RbdPoolNamespace.NO_INPUT);
+    /** Makes the clients read the header again, and returns their answers. */
+    public NotifyReplies headerChanged() {
+        return image.notifyWatchers(HEADER_UPDATE, RbdPoolNamespace.NO_INPUT);
     }
 
     /**

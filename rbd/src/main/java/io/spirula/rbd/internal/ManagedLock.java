@@ -69,7 +69,7 @@ final class ManagedLock {
         long startNanos = pool.clock().nanoTime();
         pool.await(peerEvent, HANDOVER);
         while (!tryAcquire(watch)) {
-            LockInfo lock = io.lockInfo(header, ImageExclusiveLock.NAME);
+            LockInfo lock = io.lockInfo(header, ImageHeader.LOCK);
             if (ImageExclusiveLock.isManual(lock)) {
                 throw failure(Errno.EBUSY, lock, "it has been taken manually, and 'rbd lock rm' removes it");
             }
@@ -136,6 +136,6 @@ final class ManagedLock {
 
     private CompletableFuture<Void> unlock(Bytes object, String cookie) {
         return RadosCalls.ifAbsent(
-                RadosInternals.onReactor(io).unlock(object, ImageExclusiveLock.NAME, cookie), CompletableFuture::allOf);
+                RadosInternals.onReactor(io).unlock(object, ImageHeader.LOCK, cookie), CompletableFuture::allOf);
     }
 }

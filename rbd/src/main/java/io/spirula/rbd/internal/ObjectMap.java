@@ -89,7 +89,7 @@ final class ObjectMap {
     static void lock(ImageHeader image) {
         IoCtx io = image.pool().io().withFullTry();
         Bytes object = Bytes.of(image.objectMap(HEAD));
-        String name = ImageExclusiveLock.NAME;
+        String name = ImageHeader.LOCK;
         RadosCalls.ifExists(
                 () -> io.lockInfo(object, name).lockers().keySet().forEach(old -> io.breakLock(object, name, old)));
         io.lockExclusive(object, LockRequest.of(name));
@@ -132,7 +132,7 @@ final class ObjectMap {
                             .struct(
                                     1,
                                     1,
-                                    out -> out.string(ImageExclusiveLock.NAME)
+                                    out -> out.string(ImageHeader.LOCK)
                                             .u8(LockType.EXCLUSIVE.code())
                                             .string("")
                                             .string(""))

@@ -2,8 +2,6 @@ package io.spirula.tools.ceph;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.ListWatchersResponse.Watcher;
 import io.spirula.common.pg.LockInfo;
 import io.spirula.common.pg.NotifyReplies;
@@ -14,6 +12,11 @@ import io.spirula.librados.CommandResult;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
+import io.spirula.rbd.internal.ImageDirectory;
+import io.spirula.rbd.internal.ImageHeader;
+import io.spirula.rbd.internal.ImageWatcherNotifier;
+import io.spirula.rbd.internal.QueryLimit;
+import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,13 +30,6 @@ import org.jspecify.annotations.Nullable;
  * blocklist it and break the lock, in this order.
  */
 final class RbdLockCommands {
-    /** The name of the lock that librbd takes on an image's header. */
-    private static final String LOCK = "rbd_lock";
-
-    /** The code of the notification that an image's header has changed. Ceph: librbd's NOTIFY_OP_HEADER_UPDATE. */
-    private static final int HEADER_UPDATE = 3;
-
-    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(5);
 
     static final String WHO = "who";
     static final String TAKE_OVER = "take-over";
@@ -51,6 +47,7 @@ final class RbdLockCommands {
     private final PrintStream out;
     private final String image;
     private final IoCtx io;
+    private final ImageHeader found;
     private final Bytes header;
 
     /**
@@ -66,12 +63,13 @@ final class RbdLockCommands {
         String name = parts[parts.length - 1];
         IoCtx pool = rados.ioCtx(parts.length > 1 ? parts[0] : "rbd");
         io = parts.length > 2 ? pool.withNamespace(parts[1]) : pool;
-        header = Bytes.of("rbd_header." + id(name));
+        found = find(name);
+        header = Bytes.of(found.header());
     }
 
-    private String id(String name) {
+    private ImageHeader find(String name) {
         try {
-            return new Decoder(Bytes.wrap(io.read("rbd_id." + name))).string();
+            return new ImageDirectory(new RbdPoolNamespace(io, new QueryLimit(), false)).find(name);
         } catch (RadosException e) {
             throw e.is(Errno.ENOENT) ? RadosException.of(Errno.ENOENT, "no image " + image) : e;
         }
@@ -130,10 +128,10 @@ final class RbdLockCommands {
     }
 
     private List<WatcherOrLockHolder> clients() {
-        LockInfo lock = io.lockInfo(header, LOCK);
+        LockInfo lock = io.lockInfo(header, ImageHeader.LOCK);
         List<Watcher> watchers = io.listWatchers(header);
-        Bytes payload = new Encoder().struct(6, 1, o -> o.u32(HEADER_UPDATE)).toBytes();
-        NotifyReplies replies = watchers.isEmpty() ? NotifyReplies.NONE : io.notify(header, payload, NOTIFY_TIMEOUT);
+        NotifyReplies replies =
+                watchers.isEmpty() ? NotifyReplies.NONE : new ImageWatcherNotifier(found).headerChanged();
         List<WatcherOrLockHolder> all = new ArrayList<>();
         lock.lockers().forEach((id, locker) -> {
             Watcher watch = watchers.stream()
@@ -187,7 +185,7 @@ final class RbdLockCommands {
      * @param isSure whether to proceed even if the holder still responds
      */
     private void takeOver(boolean isSure) {
-        LockInfo lock = io.lockInfo(header, LOCK);
+        LockInfo lock = io.lockInfo(header, ImageHeader.LOCK);
         if (lock.lockers().isEmpty()) {
             out.println("nobody holds the lock of " + image);
             return;
@@ -205,7 +203,7 @@ final class RbdLockCommands {
                 out.println("this key may block for only a year: make sure that the holder is restarted until then");
             }
             rados.waitForLatestOsdMap(); // the OSDs get this map before they carry out this program's next request
-            io.breakLock(header, LOCK, id);
+            io.breakLock(header, ImageHeader.LOCK, id);
             out.println(id.client() + " at " + address + " is blocked, and does not hold " + image + " any more");
             out.println("when it has been restarted: ceph osd blocklist rm " + address);
         });
