@@ -171,7 +171,12 @@ record FsCapsMerger(Map<String, String> caps) {
             throw new CommandException(
                     Errno.EINVAL, e.text() + ": error parsing " + service + " caps client already holds");
         }
-        return GRANT.matcher(text.equals("allow") ? "allow rwps" : text)
+        return split(text.equals("allow") ? "allow rwps" : text);
+    }
+
+    /** Returns the grants of a valid cap string, in a list that the caller may change. */
+    static List<String> split(String text) {
+        return GRANT.matcher(text)
                 .results()
                 .map(MatchResult::group)
                 .map(String::strip)

@@ -21,7 +21,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,11 +79,7 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
     }
 
     private static List<String> grants(Map<String, String> caps, String service) {
-        return Pattern.compile(",(?=\\s*(allow|profile))")
-                .splitAsStream(caps.getOrDefault(service, ""))
-                .map(String::strip)
-                .filter(g -> !g.isEmpty())
-                .collect(Collectors.toCollection(ArrayList::new));
+        return FsCapsMerger.split(caps.getOrDefault(service, ""));
     }
 
     /**

@@ -517,6 +517,20 @@ class MetadataServersTest {
     }
 
     @Test
+    void deauthorizingFindsAGrantBeforeASemicolon() {
+        active("m");
+        assertThat(authorize("t").result()).isZero();
+        String caps = "allow rw fsname=a path=/volumes/_nogroup/s/1; allow r path=/public";
+        mon.command("{\"prefix\":\"auth caps\",\"entity\":\"client.t\",\"caps\":[\"mds\",\"" + caps + "\"]}");
+
+        mon.command(
+                "{\"prefix\":\"fs subvolume deauthorize\",\"vol_name\":\"a\",\"sub_name\":\"s\",\"auth_id\":\"t\"}");
+
+        EntityAuth key = requireNonNull(mon.daemon.auth().find(EntityName.client("t")));
+        assertThat(key.caps()).containsEntry("mds", "allow r path=/public");
+    }
+
+    @Test
     void authorizingForASubvolumeShowsNoKeyThatPermitsMore() {
         active("m");
         mon.command("{\"prefix\":\"auth add\",\"entity\":\"client.boss\",\"caps\":[\"mon\",\"allow *\"]}");
