@@ -196,8 +196,7 @@ final class ImageWriter {
                 .thenCompose(data -> {
                     int end = endOfData(data);
                     // Zeros that hide a grandparent's data need an object: other clients still read through the old
-                    // ancestors
-                    // after a flatten, and would find that data once the parent is removed.
+                    // ancestors after a flatten, and would find that data once the parent is removed.
                     boolean mayHideData = !data.isEmpty()
                             && Objects.requireNonNull(view.parent()).parent() != null;
                     if (end == 0 && !mayHideData) {
