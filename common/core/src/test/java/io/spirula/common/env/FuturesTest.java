@@ -32,7 +32,6 @@ class FuturesTest {
         assertThat(reactor).isEmpty();
     }
 
-
     @Test
     void resultsAndFailuresAreForwarded() {
         CompletableFuture<Integer> result = new CompletableFuture<>();
