@@ -304,7 +304,7 @@ class ManagementApiTest {
                 "{\"pool\":\"new\",\"pg_num\":4,\"pool_type\":\"replicated\",\"size\":2,\"application_metadata\":[\"rbd\"]}";
         assertEquals(201, cluster.send("POST", "api/pool", pool, admin).statusCode());
         assertEquals(2, get("api/pool/new").path("size").asInt());
-        assertEquals(1, get("api/pool/new?stats=true").path("placed_size").asInt());
+        assertEquals(2, get("api/pool/new?stats=true").path("placed_size").asInt());
         assertEquals(
                 "rbd", get("api/pool/new").path("application_metadata").get(0).asText());
         assertEquals(
