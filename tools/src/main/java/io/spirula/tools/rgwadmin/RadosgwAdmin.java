@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import static io.spirula.common.config.RgwConf.RGW_GC_OBJ_MIN_WAIT;
 import static io.spirula.common.config.RgwConf.RGW_VERIFY_SSL;
 
 import io.spirula.common.config.CephConf;
@@ -37,7 +38,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,14 +74,13 @@ public final class RadosgwAdmin {
 
     /** The options of the configuration on which commands depend. */
     private static final List<Setting<?>> OPTIONS_OF_COMMANDS = List.of(
+            RGW_GC_OBJ_MIN_WAIT,
             RGW_VERIFY_SSL,
             RgwConf.RGW_USER_MAX_BUCKETS,
             RgwConf.RGW_USER_DEFAULT_QUOTA_MAX_SIZE,
             RgwConf.RGW_USER_DEFAULT_QUOTA_MAX_OBJECTS,
             RgwConf.RGW_BUCKET_DEFAULT_QUOTA_MAX_SIZE,
             RgwConf.RGW_BUCKET_DEFAULT_QUOTA_MAX_OBJECTS);
-
-    private static final Duration GARBAGE_DELAY = Duration.ofHours(2);
 
     /**
      * Matches the commands whose {@code --rgw-zone} may name any zone of the realm. For all other commands it must name
@@ -297,7 +296,11 @@ public final class RadosgwAdmin {
     static void runOn(GatewayStore store, NettyReactor reactor, Config config, Consumer<MultisiteAgent> command) {
         try (PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, config.get(RGW_VERIFY_SSL))) {
             command.accept(AdminInvocation.await(GatewayStorageLayer.open(
-                            store, reactor.clock(), new SecureRandom(), GARBAGE_DELAY, EncryptionSettings.DEFAULT)
+                            store,
+                            reactor.clock(),
+                            new SecureRandom(),
+                            config.get(RGW_GC_OBJ_MIN_WAIT),
+                            EncryptionSettings.DEFAULT)
                     .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, SyncLimits.DEFAULT))));
         }
     }

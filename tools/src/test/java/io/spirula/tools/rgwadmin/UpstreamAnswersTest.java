@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -173,6 +174,24 @@ class UpstreamAnswersTest {
         store("bk1", "k0");
         store("bk1", "k1");
         replay("buckets.txt", UpstreamAnswersTest::withoutChance);
+    }
+
+    @Test
+    void commandsKeepDeletedDataAsLongAsTheOptionSays() {
+        List<Duration> delays = new ArrayList<>();
+        try (NettyReactor reactor = NettyReactor.start("admin")) {
+            RadosgwAdmin.run(
+                    List.of("gc", "list", "--rgw-gc-obj-min-wait", "86400"),
+                    Map.of(),
+                    System.out,
+                    System.err,
+                    (config, _, _) -> RadosgwAdmin.runOn(
+                            new MemoryStore(),
+                            reactor,
+                            config,
+                            agent -> delays.add(agent.gateway().garbageDelay())));
+        }
+        assertThat(delays).containsExactly(Duration.ofDays(1));
     }
 
     @Test
