@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,10 +9,10 @@ import java.util.stream.Stream;
 /**
  * A Debian package of Spirula.
  *
- * @param formats the OSD store formats that this version can open, in ascending order; empty if the package does not
- *     declare them
+ * @param upgradesFrom the oldest version whose data this version reads, and beside whose daemons it runs
+ * @param formats the OSD store formats that this version can open, in ascending order
  */
-record DebianPackage(Path file, String version, List<Integer> formats) {
+record DebianPackage(Path file, Version version, Version upgradesFrom, List<Integer> formats) {
     /**
      * Reads the control fields of a package file.
      *
@@ -23,12 +24,15 @@ record DebianPackage(Path file, String version, List<Integer> formats) {
         }
         Host.ScriptResult fields =
                 local.run(HostScript.DESCRIBE_PACKAGE.with(file.toAbsolutePath().toString()));
-        if (!fields.isOk() || !fields.out().matches("spirula \\S+( [0-9]{1,9})*")) {
-            throw new DeployException(
-                    file + " is not a package of Spirula: " + (fields.isOk() ? fields.out() : fields.error()));
+        if (!fields.isOk() || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+")) {
+            throw new DeployException(file + " is not a package of Spirula 0.1.0 or later: "
+                    + (fields.isOk() ? fields.out() : fields.error()));
         }
         String[] words = fields.out().split(" ");
         return new DebianPackage(
-                file, words[1], Stream.of(words).skip(2).map(Integer::valueOf).toList());
+                file,
+                VersionRules.parse(words[1], file.toString()),
+                VersionRules.parse(words[2], file.toString()),
+                Stream.of(words).skip(3).map(Integer::valueOf).toList());
     }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
     private static final String KEY = "spirula/host/";
     private static final String UNFINISHED = "spirula/upgrading/";
+    private static final String DOWNGRADE_LIMIT = "spirula/downgrade-limit";
     private static final long REPORT_SECONDS = 15;
 
     /** Returns the addresses of all hosts by name. */
@@ -50,6 +52,15 @@ record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, Pr
 
     void finish(String name) {
         cluster.run("config-key rm", Map.of("key", UNFINISHED + name));
+    }
+
+    /** Returns the oldest version that reads the data of the versions from which the cluster was downgraded. */
+    Optional<String> downgradeLimit() {
+        return Optional.ofNullable(values(DOWNGRADE_LIMIT).get(""));
+    }
+
+    void limitDowngrades(String version) {
+        cluster.run("config-key set", Map.of("key", DOWNGRADE_LIMIT, "val", version));
     }
 
     void register(String name, String address) {
@@ -185,6 +196,11 @@ record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, Pr
     /** Returns whether a host has been given a metadata server. */
     boolean hasMds(String host) {
         return cluster.run("auth ls").findValuesAsText("entity").contains("mds." + mdsName(host));
+    }
+
+    /** Returns the names of the monitors in the quorum. */
+    List<String> quorum() {
+        return texts(cluster.run("quorum_status").path("quorum_names"));
     }
 
     /** Returns the names of the monitors in the monitor map. */

@@ -122,6 +122,7 @@ record HostCommands(Deployment deployment) {
             throw new DeployException("there is a host " + name + " already, at " + known
                     + ": give the new host another name with hostnamectl, or remove the old one");
         }
+        new VersionRules(deployment).admitHost(name, host);
         deployment.run(host, name, "write /etc/ceph/ceph.conf", HostScript.WRITE_CONF.with(deployment.minimalConf()));
         deployment.register(name, address);
         List<String> monitors = deployment.monitors();
@@ -139,7 +140,9 @@ record HostCommands(Deployment deployment) {
                 "start a monitor",
                 HostScript.START_MONITOR.with(name, address, admin + "\n" + keyring("mon.")));
         deployment.await(
-                "mon." + name + " is in the quorum", START, () -> quorum().contains(name) ? null : "it is not");
+                "mon." + name + " is in the quorum",
+                START,
+                () -> deployment.quorum().contains(name) ? null : "it is not");
         deployment.refreshConfigurations();
     }
 
@@ -170,10 +173,6 @@ record HostCommands(Deployment deployment) {
                 .run("auth get", Map.of("entity", entity, "format", "plain"))
                 .asText()
                 .strip();
-    }
-
-    private List<String> quorum() {
-        return Deployment.texts(deployment.cluster().run("quorum_status").path("quorum_names"));
     }
 
     /** Moves a host's data to the other hosts, and removes its daemons from the cluster. */

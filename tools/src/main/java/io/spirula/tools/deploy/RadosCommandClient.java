@@ -30,7 +30,7 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
 
     /** The commands that the manager handles, and not the monitors. */
     private static final Set<String> MANAGER =
-            Set.of("osd destroy", "osd purge", "osd ok-to-stop", "osd safe-to-destroy");
+            Set.of("osd destroy", "osd purge", "osd ok-to-stop", "osd safe-to-destroy", "service dump");
 
     private final Path conf;
     private @Nullable Rados rados;

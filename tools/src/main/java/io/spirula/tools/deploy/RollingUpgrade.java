@@ -32,14 +32,19 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
         deployment.inventory().keySet().stream()
                 .sorted(Comparator.comparing(name -> !unfinished.contains(name)))
                 .forEach(name -> hosts.put(name, installation(name, release)));
+        VersionRules rules = new VersionRules(deployment);
+        if (!hosts.values().stream().allMatch(installed -> installed.is(release))) {
+            rules.admit(release, hosts);
+        }
         hosts.forEach((name, installed) -> {
-            if (!installed.isComplete() || !installed.version().equals(release.version())) {
+            if (!installed.is(release)) {
                 install(name, release);
             } else if (unfinished.contains(name)) {
                 change(name, () -> requireRunningOsd(name));
             }
         });
         deployment.out().println("all hosts have version " + release.version());
+        rules.reportOthersThan(release.version());
     }
 
     /**
@@ -71,9 +76,9 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
                     + result.error() + "\nRepair the host, or remove it with 'spirula remove-host " + name
                     + "'. Then run the upgrade again.");
         }
-        InstalledPackage installed = InstalledPackage.of(result.out(), deployment.osdsOf(name));
+        InstalledPackage installed = InstalledPackage.of(name, result.out(), deployment.osdsOf(name));
         installed.formats().forEach((osd, format) -> {
-            if (!release.formats().isEmpty() && !release.formats().contains(format)) {
+            if (!release.formats().contains(format)) {
                 throw new DeployException("version " + release.version() + " can't open the store of osd." + osd
                         + " on " + name + ", which has format " + format + ", so nothing was changed: see"
                         + " 'Going back' in docs/operate/operations.md");

@@ -40,7 +40,9 @@ record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
                     "%-16s %-24s %-20s %s%n",
                     host.getKey(),
                     host.getValue(),
-                    version.isOk() ? describe(InstalledPackage.of(version.out(), List.of())) : "does not answer",
+                    version.isOk()
+                            ? describe(InstalledPackage.of(host.getKey(), version.out(), List.of()))
+                            : "does not answer",
                     String.join(" ", daemons));
         }
         JsonNode status = deployment.cluster().run("status");

@@ -55,6 +55,14 @@ final class FakeDeployment {
                 this::answer, FakeHost::new, new PrintStream(printed, true, StandardCharsets.UTF_8), () -> {});
     }
 
+    static DebianPackage release(String version, String upgradesFrom, Integer... formats) {
+        return new DebianPackage(
+                Path.of("spirula.deb"),
+                VersionRules.parse(version, "the package"),
+                VersionRules.parse(upgradesFrom, "the package"),
+                List.of(formats));
+    }
+
     private JsonNode answer(String prefix, Map<String, Object> arguments) {
         if (prefix.startsWith("config-key")) {
             return keyCommand(prefix, arguments);

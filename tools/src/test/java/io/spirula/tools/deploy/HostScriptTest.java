@@ -201,7 +201,7 @@ class HostScriptTest {
                 .with()
                 .replace("/var/lib/ceph/osd", directory.toString())
                 .replaceFirst("dpkg-query.*", "echo 1.0 half-installed"));
-        InstalledPackage found = InstalledPackage.of(result.out(), List.of("12"));
+        InstalledPackage found = InstalledPackage.of("h1", result.out(), List.of("12"));
         assertThat(found.isComplete()).isFalse();
         assertThat(found.formats()).isEqualTo(Map.of("12", 3));
     }

@@ -3,14 +3,13 @@ package io.spirula.tools.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RollingUpgradeTest {
-    private static final DebianPackage OLD = new DebianPackage(Path.of("/root/old.deb"), "1", List.of(2, 3));
-    private static final DebianPackage NEW = new DebianPackage(Path.of("/root/new.deb"), "2", List.of(3, 4));
+    private static final DebianPackage OLD = FakeDeployment.release("1", "1", 2, 3);
+    private static final DebianPackage NEW = FakeDeployment.release("2", "1", 3, 4);
     private static final List<String> ALL =
             List.of("install on 10.0.0.1", "install on 10.0.0.2", "install on 10.0.0.3");
 
@@ -43,7 +42,7 @@ class RollingUpgradeTest {
 
     @Test
     void aSecondRunUpgradesOnlyTheRestAndRepeatsAnInterruptedInstallation() {
-        fake.installations.put("10.0.0.1", "2 installed");
+        fake.installations.put("10.0.0.1", "2 installed 1");
         fake.installations.put("10.0.0.2", "2 unpacked");
         upgrade(NEW);
         assertThat(steps()).containsExactly("install on 10.0.0.2", "install on 10.0.0.3");
@@ -77,21 +76,21 @@ class RollingUpgradeTest {
 
     @Test
     void aPackageThatCannotOpenAStoreIsRefusedBeforeAnyChange() {
-        fake.installations.put("10.0.0.1", "2 installed\n0 3");
-        fake.installations.put("10.0.0.3", "2 installed\n2 4");
+        fake.installations.put("10.0.0.1", "2 installed 1\n0 3");
+        fake.installations.put("10.0.0.3", "2 installed 1\n2 4");
         assertThatThrownBy(() -> upgrade(OLD)).hasMessageContaining("can't open the store of osd.2 on h3");
         assertThat(fake.changes).isEmpty();
     }
 
     @Test
     void aHostWhoseDaemonsFailWithTheNewPackageGetsTheOldOneBack() {
-        fake.installations.put("10.0.0.1", "2 installed");
+        fake.installations.put("10.0.0.1", "2 installed 1");
         fake.afterInstallation = () -> fake.answers.put("status", FakeDeployment.DEGRADED);
         assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("after h2 was upgraded");
         assertThat(fake.changes).containsExactly("osd set-group", "install on 10.0.0.2", "osd unset-group");
 
         fake.changes.clear();
-        fake.installations.put("10.0.0.2", "2 installed");
+        fake.installations.put("10.0.0.2", "2 installed 1");
         fake.afterInstallation = () -> fake.answers.put("status", FakeDeployment.HEALTHY);
         upgrade(OLD);
         assertThat(steps()).containsExactly("install on 10.0.0.2", "install on 10.0.0.1");
@@ -127,8 +126,8 @@ class RollingUpgradeTest {
     void theOperatorsFlagStaysAndThatOfAnInterruptedRunGoes() {
         fake.answers.put("osd dump", """
     {"crush_node_flags": {"h2": ["noout"], "h3": ["noout"]}, "osds": [{"osd": 2, "up": 1, "in": 1}]}""");
-        fake.installations.put("10.0.0.1", "2 installed");
-        fake.installations.put("10.0.0.3", "2 installed");
+        fake.installations.put("10.0.0.1", "2 installed 1");
+        fake.installations.put("10.0.0.3", "2 installed 1");
         fake.deployment.begin("h3", "noout");
         upgrade(NEW);
         assertThat(fake.changes).containsExactly("osd set-group", "osd unset-group", "install on 10.0.0.2");
@@ -137,7 +136,7 @@ class RollingUpgradeTest {
     @Test
     void aPackageWithWhichNoOsdRunsIsNotAcceptedOnceTheirDataIsElsewhere() {
         fake.answers.put("osd dump", "{\"osds\": [{\"osd\": 2, \"up\": 0, \"in\": 0}]}");
-        fake.installations.put("10.0.0.3", "2 installed\n2 3");
+        fake.installations.put("10.0.0.3", "2 installed 1\n2 3");
         fake.deployment.begin("h3", "");
         assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("all its OSDs are down");
         assertThat(steps()).isEmpty();
