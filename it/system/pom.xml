@@ -37,6 +37,7 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-containers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-simulator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados-admin</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados-micrometer</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions>
