@@ -331,9 +331,14 @@ public abstract sealed class AbstractCrushMap permits CrushMap, CrushEditor {
         return roots;
     }
 
+    /** Returns at least the buckets that are the item or contain it, in the order of their indexes. */
+    List<@Nullable Bucket> bucketsAround(int item) {
+        return buckets;
+    }
+
     /** Returns whether a bucket contains the item. */
     public final boolean isPlaced(int item) {
-        for (Bucket bucket : buckets) {
+        for (Bucket bucket : bucketsAround(item)) {
             if (bucket != null && bucket.contains(item)) {
                 return true;
             }
@@ -364,7 +369,7 @@ public abstract sealed class AbstractCrushMap permits CrushMap, CrushEditor {
 
     /** Returns the first bucket (by index) that contains the item, or null if there is none. Ignores shadow buckets. */
     public final @Nullable Bucket parent(int item) {
-        for (Bucket bucket : buckets) {
+        for (Bucket bucket : bucketsAround(item)) {
             if (bucket != null && bucket.contains(item) && !isShadow(bucket.id())) {
                 return bucket;
             }
@@ -377,7 +382,7 @@ public abstract sealed class AbstractCrushMap permits CrushMap, CrushEditor {
      * the map has no such item.
      */
     public final @Nullable Integer itemWeight(int item) {
-        for (Bucket bucket : buckets) {
+        for (Bucket bucket : bucketsAround(item)) {
             if (bucket == null) {
                 continue;
             }

@@ -75,6 +75,9 @@ public final class Monitor implements Dispatcher {
      */
     private static final int INPUT_BYTES_MAX = 32 << 20;
 
+    /** The maximum size of a command's output, which may pass through such a message, too. */
+    private static final int OUTPUT_BYTES_MAX = 62 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
 
     private final PaxosServices services;
@@ -140,7 +143,7 @@ public final class Monitor implements Dispatcher {
         requests = new RoutedRequests(
                 this::lead,
                 peers.peers()::send,
-                (session, first) -> services.osdmap().sendIncrements(session, Math.max(first, session.osdEpoch() + 1)),
+                services.osdmap().sender()::sendIncrements,
                 ops,
                 commands.queue(),
                 clock);
@@ -261,7 +264,7 @@ public final class Monitor implements Dispatcher {
         requests.tick();
         poolRequests.tick();
         if (peers.isInQuorum()) {
-            sessions.subscribers("osdmap", services.osdmap()::sendMaps);
+            sessions.subscribers("osdmap", services.osdmap().sender()::sendMaps);
         }
         commands.queue().tick();
         sessions.all().stream().filter(this::isOutdated).forEach(this::drop);
@@ -398,6 +401,9 @@ public final class Monitor implements Dispatcher {
     }
 
     private MonCommandAck answer(MonCommand m, CommandHandlerResult o) {
+        if (o.output().size() > OUTPUT_BYTES_MAX) {
+            return answer(m, CommandHandlerResult.refused(Errno.EFBIG, "the output has more than 62 MiB"));
+        }
         return new MonCommandAck(m.tid(), paxos.lastCommitted(), o.result(), o.text(), m.command(), o.output());
     }
 
@@ -470,8 +476,9 @@ public final class Monitor implements Dispatcher {
 
     private void sendOsdMaps(MonSession session, MonGetOsdMap m) {
         if (permits(session, m, "osd", "r")) {
-            session.send(
-                    services.osdmap().maps(m.fullFirst(), m.fullLast(), m.incrementalFirst(), m.incrementalLast()));
+            session.send(services.osdmap()
+                    .sender()
+                    .maps(m.fullFirst(), m.fullLast(), m.incrementalFirst(), m.incrementalLast()));
         }
     }
 

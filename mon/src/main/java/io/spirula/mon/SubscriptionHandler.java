@@ -72,7 +72,7 @@ record SubscriptionHandler(
     private void send(MonSession session, String what) {
         switch (what) {
             case "monmap" -> services.monmap().sendMap(session);
-            case "osdmap" -> services.osdmap().sendMaps(session);
+            case "osdmap" -> services.osdmap().sender().sendMaps(session);
             case "mgrmap" -> services.mgrmap().sendMap(session);
             case "osd_pg_creates" -> services.osdmap().sendCreates(session);
             case "config" -> {

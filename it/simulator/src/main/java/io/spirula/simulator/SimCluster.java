@@ -190,7 +190,7 @@ public final class SimCluster {
             }
         }
         int pgCount = map.pools().values().stream().mapToInt(p -> p.pgNum()).sum();
-        Map<?, PgStats> reported = pgMap().pgs();
+        Map<?, PgStats> reported = pgMap().pgStats();
         return reported.size() == pgCount
                 && reported.values().stream().allMatch(SimCluster::isClean)
                 && primaries() == pgCount;

@@ -70,7 +70,7 @@ class DamagedShardsTest extends ErasureScenario {
     }
 
     private long errors() {
-        return Objects.requireNonNull(cluster.pgMap().pgs().get(pg)).stats().get(Counter.SCRUB_ERRORS);
+        return Objects.requireNonNull(cluster.pgMap().pgStats().get(pg)).stats().get(Counter.SCRUB_ERRORS);
     }
 
     private void scrub(String command) {

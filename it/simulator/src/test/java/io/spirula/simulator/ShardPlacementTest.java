@@ -38,7 +38,7 @@ class ShardPlacementTest extends ErasureScenario {
     }
 
     private PgStats stats() {
-        return Objects.requireNonNull(cluster.pgMap().pgs().get(pg));
+        return Objects.requireNonNull(cluster.pgMap().pgStats().get(pg));
     }
 
     private void map(String prefix, List<Integer> osds) {

@@ -83,7 +83,7 @@ class UnfoundTest extends ClusterScenario {
     }
 
     private boolean has(long bit) {
-        PgStats stats = cluster.pgMap().pgs().get(pg);
+        PgStats stats = cluster.pgMap().pgStats().get(pg);
         return stats != null && stats.mapping().acting().equals(acting()) && (stats.state() & bit) != 0;
     }
 

@@ -86,7 +86,7 @@ public final class PgNumAdjuster implements ManagerModule {
             isDegraded = total.get(Counter.OBJECTS_DEGRADED) > 0 || pgMap.count(state -> !isActive(state)) > 0;
             long creating = pgMap.count(state -> state == 0 || (state & PgState.CREATING) != 0);
             pgCreateBudget = Math.max(1, config.get(MGR_MAX_PG_CREATING)) - creating;
-            pgMap.pgs()
+            pgMap.pgStats()
                     .forEach((pg, stats) -> settled.merge(
                             pg.pool(), isActive(stats.state()) || isPeered(stats.state()), Boolean::logicalAnd));
         }
@@ -153,8 +153,8 @@ public final class PgNumAdjuster implements ManagerModule {
                     waits = true;
                 }
             }
-            PgStats ofSource = pgMap.pgs().get(source);
-            PgStats ofTarget = pgMap.pgs().get(target);
+            PgStats ofSource = pgMap.pgStats().get(source);
+            PgStats ofTarget = pgMap.pgStats().get(target);
             boolean ready = !waits
                     && ofSource != null
                     && ofTarget != null

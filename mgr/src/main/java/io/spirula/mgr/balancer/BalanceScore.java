@@ -60,7 +60,7 @@ public final class BalanceScore {
     }
 
     private static boolean hasPgs(PgMap pgMap, long pool) {
-        return pgMap.pgs().containsKey(new PgId(pool, 0));
+        return pgMap.pgStats().containsKey(new PgId(pool, 0));
     }
 
     private static Map<Integer, Double> targets(OsdMap map, int root) {
@@ -79,7 +79,7 @@ public final class BalanceScore {
         for (long id : pools) {
             var mapping = map.poolToUpActing(id);
             for (int seed = 0; seed < mapping.size(); seed++) {
-                PgStats stats = pgMap.pgs().get(new PgId(id, seed));
+                PgStats stats = pgMap.pgStats().get(new PgId(id, seed));
                 double amount = stats == null ? 0 : value.applyAsDouble(stats);
                 for (int osd : mapping.get(seed).up()) {
                     loads.computeIfPresent(osd, (o, load) -> load + amount);

@@ -108,7 +108,7 @@ public final class Balancer {
             if (pool == null || pool.pgNum() > pool.pgNumTarget()) {
                 return;
             }
-            long clean = pgMap.pgsOfPool(id).stream()
+            long clean = pgMap.statsOfPool(id).stream()
                     .filter(stats -> stats.state() == (PgState.ACTIVE | PgState.CLEAN))
                     .count();
             int deviation = config.get(MGR_BALANCER_UPMAP_MAX_DEVIATION).intValue();
@@ -267,7 +267,7 @@ public final class Balancer {
 
     /** Returns the reason why no placement groups may be moved now, or null if they may. */
     private @Nullable CommandHandlerResult obstacle() {
-        int pgCount = Math.max(1, pgMap.pgs().size());
+        int pgCount = Math.max(1, pgMap.pgStats().size());
         double unknown = (double) pgMap.count(state -> state == 0) / pgCount;
         double inactive = (double) pgMap.count(state -> (state & PgState.ACTIVE) == 0) / pgCount;
         ObjectStats total = pgMap.total();

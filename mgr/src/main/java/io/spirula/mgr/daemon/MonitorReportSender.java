@@ -19,9 +19,8 @@ import io.spirula.mgr.session.DaemonServer;
 import io.spirula.mgr.stats.DaemonReports;
 import io.spirula.mgr.stats.ServiceDaemonRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ final class MonitorReportSender implements DaemonServer.DaemonReportListener {
     private final ModuleRegistry modules;
     private final ProgressModule progress;
     private final Reactor reactor;
-    private final SortedSet<PgId> activePgs = new TreeSet<>();
+    private final List<PgId> activePgs = new ArrayList<>();
     private List<HealthCheck> checks = List.of();
 
     /**

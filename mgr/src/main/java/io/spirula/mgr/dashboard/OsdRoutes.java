@@ -244,7 +244,7 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
         return manager.read(() -> {
             List<Object> page = new ArrayList<>();
             long found = 0;
-            for (Map.Entry<PgId, PgStats> e : pgMap.pgs().entrySet()) {
+            for (Map.Entry<PgId, PgStats> e : pgMap.pgStats().entrySet()) {
                 if ((mask == 0 || (e.getValue().state() & mask) != 0 != without)
                         && isSelected(call, e.getKey(), e.getValue())) {
                     if (found >= offset && page.size() < limit) {

@@ -107,7 +107,7 @@ public final class PgStateChecks {
 
     public static void check(HealthCheckInput input, Consumer<HealthCheck> checks) {
         PgStateChecks health = new PgStateChecks(input);
-        input.pgs().pgs().forEach((pg, stats) -> {
+        input.pgs().pgStats().forEach((pg, stats) -> {
             if ((stats.state() & (HEALTHY | BAD)) != HEALTHY) {
                 health.checkPg(pg, stats);
             }

@@ -56,7 +56,7 @@ public record PoolHealth(HealthCheckInput input, Consumer<HealthCheck> checks) {
         if (in == 0) {
             return;
         }
-        long copies = Math.max(input.pgs().upReplicas(), input.pgs().pgs().size());
+        long copies = Math.max(input.pgs().upReplicas(), input.pgs().pgStats().size());
         long per = copies / in;
         long least = input.config().get(MON_PG_WARN_MIN_PER_OSD);
         if (least > 0 && !input.map().pools().isEmpty() && per > 0 && per < least) {
@@ -150,7 +150,7 @@ public record PoolHealth(HealthCheckInput input, Consumer<HealthCheck> checks) {
 
     private List<String> unfoundByPg() {
         List<String> details = new ArrayList<>();
-        for (var e : input.pgs().pgs().entrySet()) {
+        for (var e : input.pgs().pgStats().entrySet()) {
             long unfound = e.getValue().stats().get(ObjectStats.Counter.OBJECTS_UNFOUND);
             if (unfound > 0) {
                 details.add("pg " + e.getKey() + " has " + unfound + " unfound objects");

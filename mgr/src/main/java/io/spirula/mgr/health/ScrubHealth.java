@@ -12,7 +12,9 @@ import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.LastScrubStamps;
 import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
+import io.spirula.common.types.PgId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -112,15 +114,16 @@ public record ScrubHealth(HealthCheckInput input, Consumer<HealthCheck> checks) 
         }
         List<String> details = new ArrayList<>();
         int count = 0;
-        for (var e : input.pgs().pgs().entrySet()) {
-            PgPool pool = input.map().pool(e.getKey().pool());
-            Instant stamp = last.apply(e.getValue().scrub());
-            if (pool == null || !stamp.isBefore(input.now().minus(age(pool, poolOption, interval, ratio)))) {
-                continue;
-            }
-            count++;
-            if (details.size() < input.maxDetails()) {
-                details.add("pg " + e.getKey() + " not " + what + " since " + TimeFormats.local(stamp));
+        int maxDetails = input.maxDetails();
+        for (var pool : input.map().pools().entrySet()) {
+            Instant cutoff = input.now().minus(age(pool.getValue(), poolOption, interval, ratio));
+            List<PgStats> pgs = input.pgs().statsOfPool(pool.getKey());
+            for (int seed = 0; seed < pgs.size(); seed++) {
+                Instant stamp = last.apply(pgs.get(seed).scrub());
+                if (stamp.isBefore(cutoff) && count++ < maxDetails) {
+                    details.add("pg " + new PgId(pool.getKey(), seed) + " not " + what + " since "
+                            + TimeFormats.local(stamp));
+                }
             }
         }
         if (count > details.size()) {

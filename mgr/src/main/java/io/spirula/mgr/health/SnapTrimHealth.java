@@ -22,7 +22,7 @@ final class SnapTrimHealth {
         int count = 0;
         int longest = 0;
         @Nullable PgId slowest = null;
-        for (var e : input.pgs().pgs().entrySet()) {
+        for (var e : input.pgs().pgStats().entrySet()) {
             int queued = e.getValue().snapTrimQueueLength();
             if (queued < threshold) {
                 continue;

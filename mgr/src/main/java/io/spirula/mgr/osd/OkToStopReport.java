@@ -14,8 +14,10 @@ import io.spirula.crush.CrushMap;
 import io.spirula.erasure.ErasureCode;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,6 +55,10 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
     }
 
     public static OkToStopReport without(NavigableSet<Integer> osds, OsdMap map, PgMap pgMap) {
+        return without(osds, map, pgMap.pgStats());
+    }
+
+    private static OkToStopReport without(NavigableSet<Integer> osds, OsdMap map, Map<PgId, PgStats> pgs) {
         OkToStopReport report = new OkToStopReport(osds, new EnumMap<>(PgImpact.class));
         Map<Long, ErasureCode> codes = new HashMap<>();
         map.pools().forEach((id, pool) -> {
@@ -60,7 +66,7 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
                 codes.put(id, ErasureCode.of(map.erasureCodeProfile(pool)));
             }
         });
-        pgMap.pgs().forEach((pg, stats) -> report.take(pg, stats, map.pool(pg.pool()), codes.get(pg.pool())));
+        pgs.forEach((pg, stats) -> report.take(pg, stats, map.pool(pg.pool()), codes.get(pg.pool())));
         return report;
     }
 
@@ -75,6 +81,9 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
             return;
         }
         boolean degraded = (stats.state() & PgState.DEGRADED) != 0;
+        if (!degraded && Collections.disjoint(osds, stats.mapping().acting())) {
+            return;
+        }
         List<PgShard> acting = acting(stats, code != null);
         // If no OSD is reported to have all objects, a replicated PG counts its acting set; an EC PG cannot.
         List<PgShard> complete =
@@ -151,24 +160,43 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
 
     /**
      * Extends the set of OSDs to at most {@code max} that are ok to stop together, and returns the report for that set.
-     * Adds neighbours in the CRUSH hierarchy first.
+     * Adds neighbours in the CRUSH hierarchy first. A further OSD can only harm its own PGs, so only those are checked.
      */
     public OkToStopReport grown(int max, OsdMap map, PgMap pgMap) {
-        OkToStopReport best = this;
+        if (osds.isEmpty() || osds.size() >= max || !isOk()) {
+            return this;
+        }
+        Map<Integer, List<PgId>> byOsd = pgsByMember(pgMap);
+        TreeSet<Integer> more = new TreeSet<>(osds);
+        Set<Integer> tried = new HashSet<>(osds);
         CrushMap crush = map.crushMap();
-        Bucket parent = osds.isEmpty() ? null : crush.parent(osds.first());
-        while (parent != null && best.osds.size() < max) {
+        for (Bucket parent = crush.parent(osds.first());
+                parent != null && more.size() < max;
+                parent = crush.parent(parent.id())) {
             for (int osd : crush.leaves(parent.id())) {
-                if (best.osds.size() < max && map.isUp(osd) && !best.osds.contains(osd)) {
-                    TreeSet<Integer> more = new TreeSet<>(best.osds);
+                if (more.size() < max && map.isUp(osd) && tried.add(osd)) {
+                    Map<PgId, PgStats> own = new HashMap<>();
+                    byOsd.getOrDefault(osd, List.of())
+                            .forEach(pg -> own.put(pg, pgMap.pgStats().get(pg)));
                     more.add(osd);
-                    OkToStopReport wider = without(more, map, pgMap);
-                    best = wider.isOk() ? wider : best;
+                    if (!without(more, map, own).isOk()) {
+                        more.remove(osd);
+                    }
                 }
             }
-            parent = crush.parent(parent.id());
         }
-        return best;
+        return without(more, map, pgMap);
+    }
+
+    private static Map<Integer, List<PgId>> pgsByMember(PgMap pgMap) {
+        Map<Integer, List<PgId>> byOsd = new HashMap<>();
+        pgMap.pgStats()
+                .forEach((pg, stats) -> Stream.concat(
+                                stats.mapping().acting().stream(),
+                                stats.availNoMissing().stream().map(PgShard::osd))
+                        .forEach(osd -> byOsd.computeIfAbsent(osd, _ -> new ArrayList<>())
+                                .add(pg)));
+        return byOsd;
     }
 
     public Json json() {

@@ -126,7 +126,7 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
                 sorted.safe.add(osd);
                 continue;
             }
-            int mapped = (int) pgMap.pgs().values().stream()
+            int mapped = (int) pgMap.pgStats().values().stream()
                     .filter(stats -> PgMap.isMappedTo(stats, osd))
                     .count();
             var stat = pgMap.osds().get(osd);

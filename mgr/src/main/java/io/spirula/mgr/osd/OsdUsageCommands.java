@@ -53,7 +53,7 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
 
     private CommandHandlerResult blockedBy(CommandInvocation call) {
         TreeMap<Integer, Integer> counts = new TreeMap<>();
-        map().pgs().values().forEach(s -> s.blockedBy().forEach(o -> counts.merge(o, 1, Integer::sum)));
+        map().pgStats().values().forEach(s -> s.blockedBy().forEach(o -> counts.merge(o, 1, Integer::sum)));
         TextTable t = new TextTable("osd", "num_blocked").right(0, 1);
         counts.forEach((osd, n) -> t.row(osd, n));
         List<Object> infos = CommandOutputFormats.pairs(counts, "id", "num_blocked");

@@ -185,7 +185,7 @@ final class PlacementForecast {
 
     /** Returns the OSDs that have all of a PG's data now. During a backfill or a recovery, its up set does not. */
     private List<Integer> completeCopies(PgId pg, UpActing now) {
-        PgStats stats = pgMap.pgs().get(pg);
+        PgStats stats = pgMap.pgStats().get(pg);
         return stats != null
                         && (stats.state() & PgState.DEGRADED) != 0
                         && !stats.availNoMissing().isEmpty()
@@ -194,7 +194,7 @@ final class PlacementForecast {
     }
 
     private long bytesOf(PgId pg) {
-        PgStats stats = pgMap.pgs().get(pg);
+        PgStats stats = pgMap.pgStats().get(pg);
         if (stats == null || stats.state() == 0) {
             unknown.add(pg);
         }
@@ -207,7 +207,7 @@ final class PlacementForecast {
 
     /** Returns the space that a byte of a copy takes, which holes, compression and rounding change. */
     private double allocatedPerByte(long id, PgPool pool) {
-        double bytes = pgMap.pgsOfPool(id).stream()
+        double bytes = pgMap.statsOfPool(id).stream()
                         .mapToDouble(
                                 pg -> (double) bytesOf(pg) * count(pg.mapping().acting()))
                         .sum()

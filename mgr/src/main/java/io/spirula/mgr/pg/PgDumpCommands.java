@@ -20,6 +20,7 @@ import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -59,7 +60,7 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
         ObjectStats total = map().total();
         Json json = Json.object()
                 .put("num_pg_by_state", CommandOutputFormats.pairs(map().states(), "name", "num"))
-                .put("num_pgs", map().pgs().size())
+                .put("num_pgs", map().pgStats().size())
                 .put("num_bytes", total.get(Counter.BYTES))
                 .put("total_bytes", space.total())
                 .put("total_avail_bytes", space.available())
@@ -97,20 +98,20 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
             out.append("\nlast_osdmap_epoch 0\nlast_pg_scan 0\n");
         }
         if (all || what.contains("pgs")) {
-            out.append(PgTableRow.dump(map().pgs()));
+            out.append(PgTableRow.dump(map().pgStats()));
         }
         if (what.contains("pgs_brief")) {
-            out.append(PgTableRow.brief(map().pgs()));
+            out.append(PgTableRow.brief(map().pgStats()));
         }
         if (all || what.contains("pools")) {
             List<StatsSumRow> pools = osdmap.pools().descendingKeySet().stream()
-                    .map(id -> new StatsSumRow(id.toString(), map().pool(id), map().pgsOfPool(id)))
+                    .map(id -> new StatsSumRow(id.toString(), map().pool(id), map().statsOfPool(id)))
                     .toList();
             out.append(sums("POOLID", !all, pools));
         }
         if (all || sum) {
             StatsSumRow total =
-                    new StatsSumRow("sum", map().total(), map().pgs().values());
+                    new StatsSumRow("sum", map().total(), map().pgStats().values());
             out.append(sums("PG_STAT", !all, List.of(total)));
         }
         if (all || what.contains("osds")) {
@@ -149,14 +150,13 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
                         "OSD_STAT", "USED", "AVAIL", "USED_RAW", "TOTAL", "HB_PEERS", "PG_SUM", "PRIMARY_PG_SUM")
                 .rightUnderLeft(2, 3, 4, 5, 6, 7);
         Map<Integer, Integer> pgs = map().pgsByOsd();
+        Map<Integer, Integer> primaries = new HashMap<>();
+        map().pgStats().forEach((_, stats) -> primaries.merge(stats.mapping().upPrimary(), 1, Integer::sum));
         map().osds().reversed().forEach((osd, s) -> {
-            long primaries = map().pgs().values().stream()
-                    .filter(p -> p.mapping().upPrimary() == osd)
-                    .count();
             List<String> cells = spaceCells(osd.toString(), s.statfs());
             cells.add(OsdIdParser.members(s.heartbeatPeers()));
             cells.add(Integer.toString(pgs.getOrDefault(osd, 0)));
-            cells.add(Long.toString(primaries));
+            cells.add(Integer.toString(primaries.getOrDefault(osd, 0)));
             t.row(cells);
         });
         return t.row(spaceCells("sum", map().space(cluster.osdMap()))).toString();

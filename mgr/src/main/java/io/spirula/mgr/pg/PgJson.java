@@ -45,6 +45,7 @@ public final class PgJson {
     }
 
     static List<Object> pgStats(Map<PgId, PgStats> pgs) {
+        PgListingLimit.JSON.check(pgs.size());
         return Json.list(
                 pgs.entrySet(),
                 e -> Json.object().put("pgid", e.getKey().toString()).putAll(PgDump.stats(e.getValue())));
@@ -120,7 +121,7 @@ public final class PgJson {
 
     private static List<Object> pools(PgMap map, OsdMap osdmap) {
         return Json.list(osdmap.pools().keySet(), id -> {
-            Collection<PgStats> pgs = map.pgsOfPool(id);
+            Collection<PgStats> pgs = map.statsOfPool(id);
             StoreStatfs space = map.poolSpace(id);
             Json totals = space == null
                     ? totals(map.pool(id), pgs, StoreStatfs.ZERO, 0)
@@ -165,11 +166,11 @@ public final class PgJson {
     /** Returns the part of {@code ceph report} about placement groups and OSDs. Ceph: PGMapDigest::dump. */
     public static Json digest(PgMap map, OsdMap osdmap, AbstractCrushMap crush) {
         return Json.object()
-                .put("num_pg", map.pgs().size())
+                .put("num_pg", map.pgStats().size())
                 .put("num_pg_active", map.count(state -> (state & PgState.ACTIVE) != 0))
                 .put("num_pg_unknown", map.count(state -> state == 0))
                 .put("num_osd", map.osds().size())
-                .put("pool_sum", totals(map.total(), map.pgs().values(), StoreStatfs.ZERO, 0))
+                .put("pool_sum", totals(map.total(), map.pgStats().values(), StoreStatfs.ZERO, 0))
                 .put("osd_sum", osdSum(map, osdmap))
                 .put("osd_sum_by_class", osdSumByClass(map, crush))
                 .put("pool_stats", pools(map, osdmap))
@@ -187,7 +188,7 @@ public final class PgJson {
     private static List<Object> pgsByOsd(PgMap map) {
         TreeMap<Integer, int[]> byOsd = new TreeMap<>();
         map.osds().keySet().forEach(osd -> byOsd.put(osd, new int[3]));
-        for (PgStats s : map.pgs().values()) {
+        for (PgStats s : map.pgStats().values()) {
             int primary = s.mapping().actingPrimary();
             List<Integer> acting = s.mapping().acting();
             for (int osd : acting) {
@@ -217,7 +218,7 @@ public final class PgJson {
                 .put("stamp", TimestampFormat.iso(map.stamp()))
                 .put("last_osdmap_epoch", 0)
                 .put("last_pg_scan", 0)
-                .put("pg_stats_sum", totals(map.total(), map.pgs().values(), StoreStatfs.ZERO, 0))
+                .put("pg_stats_sum", totals(map.total(), map.pgStats().values(), StoreStatfs.ZERO, 0))
                 .put("osd_stats_sum", osdSum(map, osdmap))
                 .put("pg_stats_delta", delta(map));
     }
@@ -231,7 +232,7 @@ public final class PgJson {
     static Json dump(PgMap map, OsdMap osdmap, List<String> what) {
         if (what.contains("all")) {
             Json all = head(map, osdmap)
-                    .put("pg_stats", pgStats(map.pgs()))
+                    .put("pg_stats", pgStats(map.pgStats()))
                     .put("pool_stats", pools(map, osdmap))
                     .put("osd_stats", osds(map))
                     .put("pool_statfs", List.of());
@@ -251,10 +252,10 @@ public final class PgJson {
             json.put("osd_stats", osds(map)).put("pool_statfs", List.of());
         }
         if (what.contains("pgs")) {
-            json.put("pg_stats", pgStats(map.pgs()));
+            json.put("pg_stats", pgStats(map.pgStats()));
         }
         if (what.contains("pgs_brief")) {
-            json.put("pg_stats", Json.list(map.pgs().entrySet(), e -> brief(e.getKey(), e.getValue())));
+            json.put("pg_stats", Json.list(map.pgStats().entrySet(), e -> brief(e.getKey(), e.getValue())));
         }
         return json;
     }

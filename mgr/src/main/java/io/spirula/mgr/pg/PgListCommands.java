@@ -68,7 +68,7 @@ public final class PgListCommands {
         if (pool == null || Integer.compareUnsigned(pg.seed(), pool.pgNum()) >= 0) {
             return CommandHandlerResult.refused(Errno.ENOENT, "pg " + pg + " does not exist");
         }
-        List<String> lines = PgStateExplainer.of(pg, pool, map().pgs().get(pg), osds, clock.now());
+        List<String> lines = PgStateExplainer.of(pg, pool, map().pgStats().get(pg), osds, clock.now());
         return CommandOutputFormats.of(
                 call,
                 () -> String.join("\n", lines) + "\n",
@@ -132,7 +132,7 @@ public final class PgListCommands {
             return notListed(call, Errno.ENOENT, "pool " + pool + " does not exist");
         }
         TreeMap<PgId, PgStats> found = new TreeMap<>();
-        for (Map.Entry<PgId, PgStats> e : map().pgs().entrySet()) {
+        for (Map.Entry<PgId, PgStats> e : map().pgStats().entrySet()) {
             boolean inPool = pool < 0 || e.getKey().pool() == pool;
             long state = e.getValue().state();
             boolean inState = states.isEmpty() || (state == 0 ? states.contains("unknown") : (state & bits) != 0);
@@ -158,7 +158,7 @@ public final class PgListCommands {
         long now = clock.now().getEpochSecond();
         Predicate<Instant> isOld = stamp -> now - stamp.getEpochSecond() > threshold;
         TreeMap<PgId, PgStats> found = new TreeMap<>();
-        map().pgs().forEach((pg, s) -> {
+        map().pgStats().forEach((pg, s) -> {
             var st = s.stamps();
             boolean isStuck = kinds.stream().anyMatch(k -> switch (k) {
                 case "inactive" -> (s.state() & PgState.ACTIVE) == 0 && isOld.test(st.active());
@@ -188,7 +188,8 @@ public final class PgListCommands {
         Counter counted = call.string("debugop").equals("unfound_objects_exist")
                 ? Counter.OBJECTS_UNFOUND
                 : Counter.OBJECTS_DEGRADED;
-        boolean found = map().pgs().values().stream().anyMatch(s -> s.stats().get(counted) > 0);
+        boolean found =
+                map().pgStats().values().stream().anyMatch(s -> s.stats().get(counted) > 0);
         String text = found ? "TRUE\n" : "FALSE\n";
         // In JSON, the member pg_ready follows the plain text, as in Ceph.
         return CommandHandlerResult.output(Bytes.concat(List.of(Bytes.of(text), ready(call))));

@@ -121,7 +121,7 @@ public record PgScrubAndRecoveryCommands(
             wanted.add(OsdIdParser.parse(who));
         }
         TreeSet<Integer> silent = new TreeSet<>();
-        Map<Integer, List<PgId>> pgs = byPrimary(List.copyOf(pgMap.pgs().keySet()));
+        Map<Integer, List<PgId>> pgs = byPrimary(List.copyOf(pgMap.pgStats().keySet()));
         for (int osd : wanted) {
             if (!scrub(osd, pgs.getOrDefault(osd, List.of()), what)) {
                 silent.add(osd);
@@ -148,7 +148,7 @@ public record PgScrubAndRecoveryCommands(
         List<PgId> told = new ArrayList<>();
         int errno = 0;
         for (PgId pg : wanted) {
-            PgStats stats = pgMap.pgs().get(pg);
+            PgStats stats = pgMap.pgStats().get(pg);
             if (stats == null) {
                 text.append("pg ").append(pg).append(" does not exist; ");
                 errno = Errno.ENOENT;

@@ -18,6 +18,7 @@ import java.util.function.Function;
 record PgTableRow(PgId id, PgStats stats) {
     /** Returns the table of {@code pg dump pgs}. */
     static TextTable dump(Map<PgId, PgStats> pgs) {
+        PgListingLimit.TABLE.check(pgs.size());
         return columns("PG_STAT")
                 .right("OBJECTS", count(Counter.OBJECTS))
                 .right("MISSING_ON_PRIMARY", count(Counter.OBJECTS_MISSING_ON_PRIMARY))
@@ -60,6 +61,7 @@ record PgTableRow(PgId id, PgStats stats) {
 
     /** Returns the table of {@code pg ls}. */
     static TextTable list(Map<PgId, PgStats> pgs, Instant now) {
+        PgListingLimit.TABLE.check(pgs.size());
         return columns("PG")
                 .right("OBJECTS", count(Counter.OBJECTS))
                 .right("DEGRADED", count(Counter.OBJECTS_DEGRADED))

@@ -45,7 +45,7 @@ public final class ProgressModule implements ManagerModule {
 
     @Override
     public void tick() {
-        progress.tick(cluster.osdMap(), pgMap.pgs());
+        progress.tick(cluster.osdMap(), pgMap.pgStats());
     }
 
     @Override

@@ -15,9 +15,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -35,6 +37,12 @@ import org.jspecify.annotations.Nullable;
 public final class ProgressTracker {
     private static final int COMPLETED_KEPT = 50;
     private static final Duration BETWEEN_UPDATES = Duration.ofSeconds(5);
+    /** The most PGs for which CRUSH finds those that an OSD gains or loses. With more, the OSDs' reports show them. */
+    private static final int MAPPED_PGS_MAX = 20_000;
+
+    /** The time within which the PGs that an OSD gains or loses have peered and been reported. */
+    private static final Duration PEERING_TIME = Duration.ofSeconds(30);
+
     private static final long MOVING =
             PgState.RECOVERING | PgState.RECOVERY_WAIT | PgState.BACKFILLING | PgState.BACKFILL_WAIT;
 
@@ -80,6 +88,9 @@ public final class ProgressTracker {
         private final int startEpoch;
         private final TreeMap<PgId, Long> pgs = new TreeMap<>();
 
+        /** The time until which the event takes up the unclean PGs of its OSD. */
+        private Instant collectsUntil = Instant.MIN;
+
         PgRecoveryEvent(TrackedProgressEvent event, int startEpoch) {
             this.event = event;
             this.startEpoch = startEpoch;
@@ -102,7 +113,7 @@ public final class ProgressTracker {
                 whole += 1 + e.getValue();
                 left += clean ? 0 : 1 + (isCurrent ? lacking : e.getValue());
             }
-            event = event.with(Instant.EPOCH, whole == 0 ? 1 : 1 - left / whole, null);
+            event = event.with(Instant.EPOCH, whole == 0 ? 0 : 1 - left / whole, null);
         }
     }
 
@@ -209,12 +220,29 @@ public final class ProgressTracker {
             resume(map, pgs);
         }
         trackGlobalRecovery(map, pgs);
+        collect(pgs, now);
         for (PgRecoveryEvent t : List.copyOf(events.values())) {
             t.update(pgs);
-            if (t.event.done() >= 1) {
+            if (now.isAfter(t.collectsUntil) && (t.pgs.isEmpty() || t.event.done() >= 1)) {
                 complete(t);
             }
         }
+    }
+
+    private void collect(Map<PgId, PgStats> pgs, Instant now) {
+        Map<Integer, PgRecoveryEvent> byOsd = new HashMap<>();
+        events.values().stream().filter(t -> !now.isAfter(t.collectsUntil)).forEach(t -> byOsd.put(t.event.osd(), t));
+        if (byOsd.isEmpty()) {
+            return;
+        }
+        pgs.forEach((pg, stats) -> {
+            if (!isClean(stats)) {
+                Stream.concat(stats.mapping().up().stream(), stats.mapping().acting().stream())
+                        .map(byOsd::get)
+                        .filter(Objects::nonNull)
+                        .forEach(t -> t.pgs.putIfAbsent(pg, 0L));
+            }
+        });
     }
 
     private void complete(PgRecoveryEvent t) {
@@ -249,7 +277,10 @@ public final class ProgressTracker {
             if (in) {
                 completeEventsOf(osd);
             }
-            if (in || is == 0 && was > 0) {
+            boolean moves = in || is == 0 && was > 0;
+            if (moves && numPgs(after) > MAPPED_PGS_MAX) {
+                beginCollecting(osd, in ? "in" : "out", after);
+            } else if (moves) {
                 affected = affected == null ? affected(before, after) : affected;
                 begin(osd, in ? "in" : "out", after.epoch(), affected.getOrDefault(osd, List.of()));
             }
@@ -263,9 +294,21 @@ public final class ProgressTracker {
     /** Starts the progress event for the rebalancing after an OSD was marked in or out, unless no PG is affected. */
     private void begin(int osd, String marked, int epoch, List<PgId> affected) {
         if (!affected.isEmpty()) {
-            PgRecoveryEvent t = begin("Rebalancing after osd." + osd + " marked " + marked, osd, epoch);
+            PgRecoveryEvent t = begin(rebalancing(osd, marked), osd, epoch);
             affected.forEach(pg -> t.pgs.put(pg, 0L));
         }
+    }
+
+    /** Starts the event of an OSD in a large cluster. An OSD that is down is in no acting set, and gets no event. */
+    private void beginCollecting(int osd, String marked, OsdMap map) {
+        if (map.isUp(osd)) {
+            begin(rebalancing(osd, marked), osd, map.epoch()).collectsUntil =
+                    clock.now().plus(PEERING_TIME);
+        }
+    }
+
+    private static String rebalancing(int osd, String marked) {
+        return "Rebalancing after osd." + osd + " marked " + marked;
     }
 
     private static long numPgs(OsdMap map) {
@@ -280,7 +323,8 @@ public final class ProgressTracker {
         List<OsdMapEntry> rows = new ArrayList<>(map.osds());
         List<Integer> out = OsdIdParser.existing(
                 map, osd -> !map.isIn(osd) && events.values().stream().noneMatch(t -> isOf(t.event, osd)));
-        if (out.isEmpty()) {
+        if (out.isEmpty() || numPgs(map) > MAPPED_PGS_MAX) {
+            out.forEach(osd -> beginCollecting(osd, "out", map));
             return;
         }
         out.forEach(osd -> rows.set(osd, rows.get(osd).withWeight(OsdMapEntry.IN)));
@@ -320,8 +364,7 @@ public final class ProgressTracker {
                 .filter(t -> t.event.osd() == null)
                 .findFirst()
                 .orElse(null);
-        boolean moving = pgs.values().stream().anyMatch(s -> (s.state() & MOVING) != 0);
-        if (all == null && !moving) {
+        if (all == null && pgs.values().stream().noneMatch(s -> (s.state() & MOVING) != 0)) {
             return;
         }
         PgRecoveryEvent tracked = all == null ? begin("Global Recovery Event", null, map.epoch()) : all;

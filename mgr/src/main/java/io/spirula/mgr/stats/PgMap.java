@@ -2,7 +2,7 @@ package io.spirula.mgr.stats;
 
 import io.spirula.common.control.PgMapDigest;
 import io.spirula.common.control.PgStatsDelta;
-import io.spirula.common.control.PoolLookup;
+import io.spirula.common.control.StatsReportFilter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.osd.PgStatsReport;
@@ -19,14 +19,12 @@ import io.spirula.common.types.Uuid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.BitSet;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The latest statistics of all placement groups and OSDs, with sums by pool. Ceph: PGMap. */
@@ -39,12 +37,16 @@ public final class PgMap extends PgStatsAggregates {
     /** The age of a PG's report from which the PG's mapping is checked. This spares CRUSH for most PGs. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
-    private final TreeMap<PgId, PgStats> pgs = new TreeMap<>();
+    /** The most silent PGs whose mapping one call of {@link #markUnmappedStale} checks, roughly. */
+    private static final int MAPPED_MAX = 20_000;
+
+    private final PgStatsTable pgs = new PgStatsTable();
     private final TreeMap<Integer, OsdStat> osds = new TreeMap<>();
     private final TreeMap<Integer, Map<Long, StoreStatfs>> poolSpaces = new TreeMap<>();
     private final TreeMap<Integer, Integer> epochs = new TreeMap<>();
     private @Nullable PgMapDigest digest;
     private long version;
+    private int staleChecks;
     private Instant stamp = Instant.EPOCH;
     private OsdMap followed = OsdMap.empty(Uuid.ZERO);
 
@@ -56,8 +58,7 @@ public final class PgMap extends PgStatsAggregates {
     /** Removes the statistics of all placement groups and OSDs. */
     public void clear() {
         digest = null;
-        pgs.forEach(this::remove);
-        pgs.clear();
+        pgs.pools().forEach(pool -> shrink(pool, 0));
         followed = OsdMap.empty(Uuid.ZERO);
         osds.clear();
         poolSpaces.clear();
@@ -77,15 +78,15 @@ public final class PgMap extends PgStatsAggregates {
         poolSpaces.put(osd, map.isUp(osd) || map.isIn(osd) ? report.poolStats() : Map.of());
         epochs.put(osd, report.epoch());
         report.pgStats().forEach((pg, stats) -> {
-            if (!PoolLookup.containsPg(map, pg)) {
+            PgStats known = pgs.get(pg);
+            if (known == null) {
                 return;
             }
-            PgStats known = pgs.get(pg);
-            if (known != null && isUnreported(known)) {
+            if (isUnreported(known)) {
                 // The operations before a placement group's first report do not count for the current rate.
                 samples.clear();
             }
-            if (known == null || isNewer(stats, known)) {
+            if (isNewer(stats, known)) {
                 put(pg, map.isUp(osd) ? stats : stats.with(b -> b.state |= PgState.STALE));
             }
         });
@@ -99,16 +100,8 @@ public final class PgMap extends PgStatsAggregates {
         return map.isUp(osd) || map.isIn(osd) ? reported : OsdStat.ZERO;
     }
 
-    private static boolean isUnreported(PgStats stats) {
-        return stats.reportedEpoch() == 0;
-    }
-
     private void put(PgId pg, PgStats stats) {
-        PgStats before = pgs.put(pg, stats);
-        if (before != null) {
-            remove(pg, before);
-        }
-        add(pg, stats);
+        replace(pg.pool(), pgs.set(pg, stats), stats);
     }
 
     private static boolean isNewer(PgStats stats, PgStats known) {
@@ -122,9 +115,7 @@ public final class PgMap extends PgStatsAggregates {
      */
     public void follow(OsdMap map, Instant now) {
         digest = null;
-        if (!pgNumByPool(map).equals(pgNumByPool(followed))) {
-            followPools(map, now);
-        }
+        followPools(map, now);
         osds.keySet().removeIf(osd -> !map.exists(osd));
         osds.replaceAll((osd, stat) -> current(osd, stat, map));
         poolSpaces.keySet().removeIf(osd -> !map.isUp(osd) && !map.isIn(osd));
@@ -133,33 +124,24 @@ public final class PgMap extends PgStatsAggregates {
         followed = map;
     }
 
-    private static Map<Long, Integer> pgNumByPool(OsdMap map) {
-        Map<Long, Integer> counts = new TreeMap<>();
-        map.pools().forEach((id, pool) -> counts.put(id, pool.pgNum()));
-        return counts;
-    }
-
     private void followPools(OsdMap map, Instant now) {
-        pgs.entrySet().removeIf(e -> {
-            boolean isGone = !PoolLookup.containsPg(map, e.getKey());
-            if (isGone) {
-                remove(e.getKey(), e.getValue());
-            }
-            return isGone;
-        });
+        for (long id : pgs.pools()) {
+            PgPool pool = map.pool(id);
+            shrink(id, pool == null ? 0 : pool.pgNum());
+        }
         PgStats unreported = unreportedStats(now);
         map.pools().forEach((id, pool) -> {
-            PgPool before = followed.pool(id);
-            if (before != null && before.pgNum() == pool.pgNum()) {
-                return;
-            }
-            for (int seed = 0; seed < pool.pgNum(); seed++) {
-                PgId pg = new PgId(id, seed);
-                if (!pgs.containsKey(pg)) {
-                    put(pg, unreported);
-                }
+            for (int seed = pgs.ofPool(id).size(); seed < pool.pgNum(); seed++) {
+                pgs.append(id, unreported);
+                add(id, unreported);
             }
         });
+    }
+
+    private void shrink(long pool, int pgNum) {
+        while (pgs.ofPool(pool).size() > pgNum) {
+            remove(pool, pgs.removeLast(pool));
+        }
     }
 
     /**
@@ -177,17 +159,18 @@ public final class PgMap extends PgStatsAggregates {
 
     /** Marks placement groups as stale if their primary is down, because no OSD reports their state. */
     private void markStale(OsdMap map) {
-        SortedSet<Integer> wentDown = new TreeSet<>();
+        BitSet wentDown = new BitSet();
         for (int osd = 0; osd < Math.max(map.maxOsd(), followed.maxOsd()); osd++) {
             if (map.isDown(osd) && (followed.isUp(osd) || osd >= followed.maxOsd())) {
-                wentDown.add(osd);
+                wentDown.set(osd);
             }
         }
         if (wentDown.isEmpty()) {
             return;
         }
         pgs.forEach((pg, stats) -> {
-            boolean silent = wentDown.contains(stats.mapping().actingPrimary());
+            int primary = stats.mapping().actingPrimary();
+            boolean silent = primary >= 0 && wentDown.get(primary);
             if (silent && !isUnreported(stats) && (stats.state() & PgState.STALE) == 0) {
                 // This replaces a value, which the iteration permits.
                 put(pg, stats.with(b -> b.state |= PgState.STALE));
@@ -200,9 +183,12 @@ public final class PgMap extends PgStatsAggregates {
      * last primary is up, but no longer reports them. Ceph keeps showing their last state.
      */
     public void markUnmappedStale(Instant now) {
-        Instant cutoff = now.minus(SILENCE);
+        Instant cutoff = now.minus(SILENCE).minus(StatsReportFilter.fullInterval(followed));
+        int slices = pgs.size() / MAPPED_MAX + 1;
+        int slice = Math.floorMod(staleChecks++, slices);
         pgs.forEach((pg, stats) -> {
-            if (!isUnreported(stats)
+            if (pg.seed() % slices == slice
+                    && !isUnreported(stats)
                     && (stats.state() & PgState.STALE) == 0
                     && stats.stamps().fresh().isBefore(cutoff)
                     && followed.pgToUpActing(pg).actingPrimary() < 0) {
@@ -247,13 +233,14 @@ public final class PgMap extends PgStatsAggregates {
         return Collections.unmodifiableSortedMap(epochs);
     }
 
-    public NavigableMap<PgId, PgStats> pgs() {
-        return Collections.unmodifiableNavigableMap(pgs);
+    /** Returns a read-only view of the statistics of all PGs, in the order of their ids. */
+    public Map<PgId, PgStats> pgStats() {
+        return pgs;
     }
 
-    /** Returns the statistics of a pool's placement groups. */
-    public Collection<PgStats> pgsOfPool(long pool) {
-        return pgs().subMap(new PgId(pool, 0), new PgId(pool + 1, 0)).values();
+    /** Returns the statistics of a pool's placement groups by seed. */
+    public List<PgStats> statsOfPool(long pool) {
+        return Collections.unmodifiableList(pgs.ofPool(pool));
     }
 
     public SortedMap<Integer, OsdStat> osds() {
@@ -274,7 +261,7 @@ public final class PgMap extends PgStatsAggregates {
      */
     public IntervalSet purgedSnaps(long pool) {
         IntervalSet common = null;
-        for (PgStats stats : pgsOfPool(pool)) {
+        for (PgStats stats : statsOfPool(pool)) {
             boolean isActive = (stats.state() & (PgState.ACTIVE | PgState.STALE)) == PgState.ACTIVE;
             if (!isActive || stats.purgedSnaps().isEmpty()) {
                 return IntervalSet.EMPTY;
@@ -331,7 +318,10 @@ public final class PgMap extends PgStatsAggregates {
      * count omap data.
      */
     public long quotaBytes(long pool) {
-        StoreStatfs space = poolSpace(pool);
+        return quotaBytes(pool, poolSpace(pool));
+    }
+
+    private long quotaBytes(long pool, @Nullable StoreStatfs space) {
         return pool(pool).get(ObjectStats.Counter.BYTES) + (space == null ? 0 : perCopy(pool, space.omapAllocated()));
     }
 
@@ -362,14 +352,14 @@ public final class PgMap extends PgStatsAggregates {
     }
 
     private PgMapDigest.PoolSummary digest(long pool) {
-        boolean isComplete = true;
-        long lastEpochClean = Long.MAX_VALUE;
-        for (PgStats stats : pgsOfPool(pool)) {
-            isComplete &= !isUnreported(stats);
-            lastEpochClean = Math.min(lastEpochClean, Integer.toUnsignedLong(stats.knownCleanIn()));
-        }
+        StoreStatfs space = poolSpace(pool);
         return new PgMapDigest.PoolSummary(
-                pool(pool), poolSpace(pool), quotaBytes(pool), purgedSnaps(pool), isComplete, lastEpochClean);
+                pool(pool),
+                space,
+                quotaBytes(pool, space),
+                purgedSnaps(pool),
+                isComplete(pool),
+                Integer.toUnsignedLong(lastEpochClean(pool)));
     }
 
     /** Returns whether an OSD is in the up set or the acting set of a placement group. */

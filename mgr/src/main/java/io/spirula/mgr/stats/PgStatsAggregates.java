@@ -2,9 +2,9 @@ package io.spirula.mgr.stats;
 
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgStats;
-import io.spirula.common.types.PgId;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
@@ -14,37 +14,63 @@ import java.util.function.LongPredicate;
  * thousand PGs for each request would take too long.
  */
 public abstract sealed class PgStatsAggregates permits PgMap {
-    private final TreeMap<Long, ObjectStats> byPool = new TreeMap<>();
-    private final TreeMap<Long, TreeMap<Long, Integer>> statesByPool = new TreeMap<>();
+    private final TreeMap<Long, PoolSums> pools = new TreeMap<>();
     private final TreeMap<Long, Integer> byState = new TreeMap<>();
     private final TreeMap<Integer, Integer> byOsd = new TreeMap<>();
-    private final TreeMap<Integer, Integer> byLastEpochClean = new TreeMap<>(Integer::compareUnsigned);
-    private ObjectStats total = ObjectStats.ZERO;
     private long upReplicas;
 
-    void add(PgId pg, PgStats stats) {
-        total = total.plus(stats.stats());
-        byPool.merge(pg.pool(), stats.stats(), ObjectStats::plus);
-        adjust(pg, stats, 1);
+    /** The totals of a pool that has PGs. */
+    private static final class PoolSums {
+        final TreeMap<Long, Integer> byState = new TreeMap<>();
+        final TreeMap<Integer, Integer> byLastEpochClean = new TreeMap<>(Integer::compareUnsigned);
+        ObjectStats objects = ObjectStats.ZERO;
+        int unreported;
     }
 
-    void remove(PgId pg, PgStats stats) {
-        total = total.minus(stats.stats());
-        byPool.computeIfPresent(pg.pool(), (pool, sum) -> sum.minus(stats.stats()));
-        adjust(pg, stats, -1);
-        if (!statesByPool.containsKey(pg.pool())) {
-            byPool.remove(pg.pool());
+    static boolean isUnreported(PgStats stats) {
+        return stats.reportedEpoch() == 0;
+    }
+
+    void add(long pool, PgStats stats) {
+        PoolSums sums = pools.computeIfAbsent(pool, _ -> new PoolSums());
+        sums.objects = sums.objects.plus(stats.stats());
+        countEpochs(sums, stats, 1);
+        countPlacement(sums, stats, 1);
+    }
+
+    void remove(long pool, PgStats stats) {
+        PoolSums sums = sums(pool);
+        sums.objects = sums.objects.minus(stats.stats());
+        countEpochs(sums, stats, -1);
+        countPlacement(sums, stats, -1);
+        if (sums.byState.isEmpty()) {
+            pools.remove(pool);
         }
     }
 
-    private void adjust(PgId pg, PgStats stats, int by) {
-        TreeMap<Long, Integer> states = statesByPool.computeIfAbsent(pg.pool(), pool -> new TreeMap<>());
-        adjust(states, stats.state(), by);
-        if (states.isEmpty()) {
-            statesByPool.remove(pg.pool());
+    void replace(long pool, PgStats before, PgStats after) {
+        PoolSums sums = sums(pool);
+        sums.objects = sums.objects.replacing(before.stats(), after.stats());
+        countEpochs(sums, after, 1);
+        countEpochs(sums, before, -1);
+        if (before.state() != after.state() || !before.mapping().equals(after.mapping())) {
+            countPlacement(sums, after, 1);
+            countPlacement(sums, before, -1);
         }
+    }
+
+    private PoolSums sums(long pool) {
+        return Objects.requireNonNull(pools.get(pool));
+    }
+
+    private static void countEpochs(PoolSums sums, PgStats stats, int by) {
+        adjust(sums.byLastEpochClean, stats.knownCleanIn(), by);
+        sums.unreported += isUnreported(stats) ? by : 0;
+    }
+
+    private void countPlacement(PoolSums sums, PgStats stats, int by) {
+        adjust(sums.byState, stats.state(), by);
         adjust(byState, stats.state(), by);
-        adjust(byLastEpochClean, stats.knownCleanIn(), by);
         stats.mapping().acting().forEach(osd -> adjust(byOsd, osd, by));
         upReplicas += (long) by * stats.mapping().up().size();
     }
@@ -55,21 +81,24 @@ public abstract sealed class PgStatsAggregates permits PgMap {
 
     /** Returns the statistics of the placement groups, summed by pool. Pools without placement groups are missing. */
     public SortedMap<Long, ObjectStats> byPool() {
-        return Collections.unmodifiableSortedMap(new TreeMap<>(byPool));
+        SortedMap<Long, ObjectStats> copy = new TreeMap<>();
+        pools.forEach((pool, sums) -> copy.put(pool, sums.objects));
+        return Collections.unmodifiableSortedMap(copy);
     }
 
     public ObjectStats pool(long id) {
-        return byPool.getOrDefault(id, ObjectStats.ZERO);
+        PoolSums sums = pools.get(id);
+        return sums == null ? ObjectStats.ZERO : sums.objects;
     }
 
     public ObjectStats total() {
-        return total;
+        return pools.values().stream().map(sums -> sums.objects).reduce(ObjectStats.ZERO, ObjectStats::plus);
     }
 
     /** Returns a copy of the number of placement groups by pool and state. */
     public SortedMap<Long, SortedMap<Long, Integer>> statesByPool() {
         TreeMap<Long, SortedMap<Long, Integer>> copy = new TreeMap<>();
-        statesByPool.forEach((pool, states) -> copy.put(pool, new TreeMap<>(states)));
+        pools.forEach((pool, sums) -> copy.put(pool, new TreeMap<>(sums.byState)));
         return copy;
     }
 
@@ -88,7 +117,19 @@ public abstract sealed class PgStatsAggregates permits PgMap {
      * groups.
      */
     int minLastEpochClean(int none) {
-        return byLastEpochClean.isEmpty() ? none : byLastEpochClean.firstKey();
+        return pools.keySet().stream()
+                .map(this::lastEpochClean)
+                .min(Integer::compareUnsigned)
+                .orElse(none);
+    }
+
+    int lastEpochClean(long pool) {
+        return sums(pool).byLastEpochClean.firstKey();
+    }
+
+    /** Returns whether all PGs of a pool have been reported. */
+    boolean isComplete(long pool) {
+        return sums(pool).unreported == 0;
     }
 
     /** Returns the number of placement groups whose state satisfies a condition. */

@@ -215,7 +215,7 @@ public final class MonDaemon {
         monmap = new MonmapService(store, clock, sessions, initialMap);
         var trimLimits = new OsdmapService.TrimLimits(this::minLastEpochClean, () -> config.get(MON_MIN_OSDMAP_EPOCHS));
         osdmap = new OsdmapService(
-                store, clock, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock), trimLimits);
+                store, reactor, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock), trimLimits);
         auth = new AuthService(
                 name,
                 store,

@@ -7,6 +7,7 @@ import io.spirula.common.maps.OsdState;
 import io.spirula.crush.Bucket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,6 +42,7 @@ public final class DownOutTracker {
      */
     public List<MarkOutDecision> due(OsdMap map, WallAndMonotonicTime now, OsdFailureSettings settings) {
         List<MarkOutDecision> due = new ArrayList<>();
+        Map<Integer, Boolean> downByBucket = new HashMap<>();
         for (Map.Entry<Integer, Long> watched : sinceNanos.entrySet()) {
             int osd = watched.getKey();
             if (!OsdMarkPolicy.mayMarkMoreOut(map, due.size(), settings)) {
@@ -49,7 +51,7 @@ public final class DownOutTracker {
             if (!isWatched(map.osd(osd)) || OsdRestrictionFlag.NOOUT.holds(map, osd)) {
                 continue;
             }
-            if (wholeSubtreeIsDown(map, osd, settings.out().subtreeLimit())) {
+            if (wholeSubtreeIsDown(map, osd, settings.out().subtreeLimit(), downByBucket)) {
                 // The disks of a whole subtree have probably not failed, so the time starts again.
                 watched.setValue(now.nanos());
                 continue;
@@ -83,12 +85,13 @@ public final class DownOutTracker {
      * Returns whether all OSDs are down in the OSD's nearest CRUSH ancestor of at least the given type. Ceph:
      * mon_osd_down_out_subtree_limit.
      */
-    private static boolean wholeSubtreeIsDown(OsdMap map, int osd, String type) {
+    private static boolean wholeSubtreeIsDown(OsdMap map, int osd, String type, Map<Integer, Boolean> downByBucket) {
         int wanted = type.isEmpty() ? -1 : map.crushMap().typeId(type);
         int depthLeft = map.crushMap().maxBuckets();
         for (Bucket node = map.crushMap().parent(osd); wanted > 0 && node != null && depthLeft-- > 0; ) {
             if (node.type() >= wanted) {
-                return map.crushMap().leaves(node.id()).stream().allMatch(map::isDown);
+                return downByBucket.computeIfAbsent(
+                        node.id(), id -> map.crushMap().leaves(id).stream().allMatch(map::isDown));
             }
             node = map.crushMap().parent(node.id());
         }

@@ -92,14 +92,16 @@ public final class OsdFailureReports {
             reports.remove(target);
             return null;
         }
-        TreeSet<String> subtrees = new TreeSet<>();
-        reporters.keySet().forEach(reporter -> subtrees.add(subtree(map, reporter, settings.reporterSubtreeLevel())));
-        if (subtrees.size() < settings.minDownReporters()) {
-            return null;
-        }
         Duration failedFor = now.since(failedSince(reporters));
         Duration grace = grace(map, target, reporters, failedFor, now.wall(), settings);
-        return failedFor.compareTo(grace) >= 0 ? new MarkDownDecision(target, subtrees.size(), failedFor, grace) : null;
+        if (failedFor.compareTo(grace) < 0) {
+            return null;
+        }
+        TreeSet<String> subtrees = new TreeSet<>();
+        reporters.keySet().forEach(reporter -> subtrees.add(subtree(map, reporter, settings.reporterSubtreeLevel())));
+        return subtrees.size() >= settings.minDownReporters()
+                ? new MarkDownDecision(target, subtrees.size(), failedFor, grace)
+                : null;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.spirula.crush.CrushMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -82,7 +83,8 @@ public final class PoolFullFlagsCalculator {
 
     private boolean reaches(int rule, List<Integer> osds) {
         CrushMap crush = map.crushMap();
-        return osds.stream()
-                .anyMatch(osd -> crush.takes(rule).stream().anyMatch(root -> crush.subtreeContains(root, osd)));
+        return crush.takes(rule).stream()
+                .flatMap(root -> crush.leaves(root).stream())
+                .anyMatch(Set.copyOf(osds)::contains);
     }
 }

@@ -55,7 +55,7 @@ final class OsdBootHandler {
     }
 
     void boot(MonSession session, int osd, OsdBoot m) {
-        OsdMap map = osdmap.pendingMap();
+        OsdMap map = osdmap.pendingMapForPeering();
         OsdMapEntry row = map.osd(osd);
         String refusal = refusal(session, osd, m, map);
         if (refusal != null) {
@@ -117,8 +117,8 @@ final class OsdBootHandler {
     }
 
     private void markUp(MonSession session, int osd, OsdBoot m, OsdMapEntry row) {
-        OsdBootChanges how =
-                OsdBootChanges.of(osdmap.pendingMap(), osd, m.bootEpoch(), clock.now(), OsdFailureSettings.of(config));
+        OsdBootChanges how = OsdBootChanges.of(
+                osdmap.pendingMapForPeering(), osd, m.bootEpoch(), clock.now(), OsdFailureSettings.of(config));
         OsdXInfo xinfo = how.xinfo()
                 .withFeatures(
                         m.features() != 0 ? m.features() : session.connection().peerFeatures());

@@ -25,6 +25,7 @@ import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.session.MonSession;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -34,6 +35,8 @@ import java.util.function.BiConsumer;
  * prepare_mark_me_down, prepare_beacon, tick.
  */
 final class OsdFailureHandler {
+    private static final int DECISIONS_PER_TICK_MAX = 1_000;
+
     private final OsdmapService osdmap;
     private final PaxosProposalQueue proposals;
     private final LogService log;
@@ -69,7 +72,7 @@ final class OsdFailureHandler {
     void beacon(MonSession session, int osd, OsdBeacon m) {
         if (osdmap.isUpInstance(session, osd)) {
             beacons.heard(osd, clock.nanoTime(), Duration.ofSeconds(m.reportIntervalSeconds()));
-            OsdXInfo known = osdmap.pendingMap().osd(osd).xinfo();
+            OsdXInfo known = osdmap.pendingMapForPeering().osd(osd).xinfo();
             if (known.lastPurgedSnapsScrub().isBefore(m.lastPurgedSnapsScrub())) {
                 osdmap.change(inc -> inc.putXinfo(osd, known.withLastPurgedSnapsScrub(m.lastPurgedSnapsScrub())));
             }
@@ -79,7 +82,7 @@ final class OsdFailureHandler {
     }
 
     void failure(MonSession session, int reporter, OsdFailure m) {
-        OsdMap map = osdmap.pendingMap();
+        OsdMap map = osdmap.pendingMapForPeering();
         int target = m.target();
         if (isOutdated(session, reporter, m, map)) {
             osdmap.sendNewerMaps(session, m.epoch());
@@ -173,7 +176,7 @@ final class OsdFailureHandler {
                         m.version(), m.fsid(), m.target(), m.targetAddrs(), m.epoch(), false, m.downAndDead()));
             }
         };
-        OsdMap map = osdmap.pendingMap();
+        OsdMap map = osdmap.pendingMapForPeering();
         boolean same =
                 m.target() == osd && map.isUp(osd) && map.osd(osd).client().equals(m.targetAddrs());
         if (!same || !OsdMarkPolicy.mayMarkDown(map, osd, OsdFailureSettings.of(config))) {
@@ -186,7 +189,7 @@ final class OsdFailureHandler {
     }
 
     void markMeDead(int osd, OsdMarkMeDead m) {
-        OsdMap map = osdmap.pendingMap();
+        OsdMap map = osdmap.pendingMapForPeering();
         if (m.target() == osd && map.exists(osd) && map.isDown(osd)) {
             log.info("osd." + osd + " marked itself dead as of e" + m.epoch());
             osdmap.change(inc -> inc.putXinfo(osd, map.osd(osd).xinfo().withDeadEpoch(m.epoch())));
@@ -196,24 +199,31 @@ final class OsdFailureHandler {
     void tick() {
         OsdFailureSettings settings = OsdFailureSettings.of(config);
         WallAndMonotonicTime now = WallAndMonotonicTime.of(clock);
-        for (OsdBeaconTracker.MarkDownDecision v : beacons.silent(osdmap.pendingMap(), now, settings)) {
+        for (OsdBeaconTracker.MarkDownDecision v :
+                first(beacons.silent(osdmap.pendingMapForPeering(), now, settings))) {
             log.info("osd." + v.osd() + " marked down after no beacon for " + seconds(v.silent()) + " seconds");
-            markDown(v.osd(), osdmap.pendingMap(), 0);
+            markDown(v.osd(), osdmap.pendingMapForPeering(), 0);
         }
-        for (OsdFailureReports.MarkDownDecision v : reports.judge(osdmap.pendingMap(), now, settings)) {
-            failed(v, settings, osdmap.pendingMap());
+        for (OsdFailureReports.MarkDownDecision v :
+                first(reports.judge(osdmap.pendingMapForPeering(), now, settings))) {
+            failed(v, settings, osdmap.pendingMapForPeering());
         }
-        for (DownOutTracker.MarkOutDecision v : down.due(osdmap.pendingMap(), now, settings)) {
+        for (DownOutTracker.MarkOutDecision v : first(down.due(osdmap.pendingMapForPeering(), now, settings))) {
             markOut(v);
         }
-        OsdMap map = osdmap.pendingMap();
+        OsdMap map = osdmap.pendingMapForPeering();
         expire(map.blocklist(), OsdMapIncremental.Builder::unblock);
         expire(map.rangeBlocklist(), OsdMapIncremental.Builder::unblockRange);
     }
 
+    /** Returns the decisions that one tick carries out. The next tick makes the others again. */
+    private static <T> List<T> first(List<T> decisions) {
+        return decisions.subList(0, Math.min(decisions.size(), DECISIONS_PER_TICK_MAX));
+    }
+
     private void markOut(DownOutTracker.MarkOutDecision v) {
         int osd = v.osd();
-        OsdMapEntry row = osdmap.pendingMap().osd(osd);
+        OsdMapEntry row = osdmap.pendingMapForPeering().osd(osd);
         log.info("Marking osd." + osd + " out (has been down for " + v.down().toSeconds() + " seconds)");
         osdmap.change(inc -> {
             inc.putWeight(osd, OsdMapEntry.OUT);

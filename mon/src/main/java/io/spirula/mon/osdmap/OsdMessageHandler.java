@@ -26,6 +26,7 @@ import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.session.MonSession;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ public final class OsdMessageHandler {
     private final OsdBootHandler boots;
     private final OsdFailureHandler failures;
 
+    /** Each OSD's last up_thru request that found the queue full. OSDs do not repeat these, and their PGs wait. */
+    private final Map<Integer, Runnable> overflow = new TreeMap<>();
+
     public OsdMessageHandler(
             OsdmapService osdmap, PaxosProposalQueue proposals, LogService log, Clock clock, Config config) {
         this.osdmap = osdmap;
@@ -48,6 +52,7 @@ public final class OsdMessageHandler {
 
     /** Discards all failure reports and beacon times of the OSDs. Called when this monitor becomes the leader. */
     public void begin() {
+        overflow.clear();
         failures.begin();
     }
 
@@ -56,6 +61,8 @@ public final class OsdMessageHandler {
      * be called while Paxos is writeable.
      */
     public void tick() {
+        overflow.values().forEach(Runnable::run);
+        overflow.clear();
         failures.tick();
     }
 
@@ -75,12 +82,16 @@ public final class OsdMessageHandler {
             deny.run();
             return true;
         }
-        boolean queued = proposals.whenWriteable(() -> {
+        Runnable request = () -> {
             handler.run();
             proposals.whenCommitted(session::finished);
-        });
-        if (!queued) {
-            session.finished();
+        };
+        if (!proposals.whenWriteable(request)) {
+            if (message instanceof OsdAlive) {
+                overflow.put(osd, request);
+            } else {
+                session.finished();
+            }
         }
         return true;
     }
@@ -111,7 +122,6 @@ public final class OsdMessageHandler {
         if (osdmap.pendingUpThru(osd) < m.want()) {
             int epoch = Math.max((int) m.version(), m.want());
             osdmap.setUpThru(osd, Math.min(epoch, osdmap.map().epoch() + 1));
-            proposals.requestAwaited();
             proposals.whenCommitted(() -> osdmap.sendNewerMaps(session, (int) m.version()));
         } else {
             osdmap.sendNewerMaps(session, (int) m.version());
@@ -147,7 +157,6 @@ public final class OsdMessageHandler {
         if (changed) {
             // As in Ceph, the request proves that the OSD was alive, so its up_thru is raised, too.
             osdmap.setUpThru(osd, Math.max(m.epoch(), osdmap.pendingUpThru(osd)));
-            proposals.requestAwaited();
             proposals.whenCommitted(() -> osdmap.sendNewerMaps(session, m.epoch()));
         } else {
             osdmap.sendNewerMaps(session, m.epoch());
@@ -169,7 +178,7 @@ public final class OsdMessageHandler {
 
     private void full(MonSession session, int osd, OsdFull m) {
         int mask = OsdState.FULL | OsdState.BACKFILLFULL | OsdState.NEARFULL;
-        OsdMap map = osdmap.pendingMap();
+        OsdMap map = osdmap.pendingMapForPeering();
         int flipped = (map.osd(osd).state() ^ m.state()) & mask;
         if (osdmap.isUpInstance(session, osd) && flipped != 0) {
             osdmap.change(inc -> inc.xorState(osd, flipped));
@@ -186,7 +195,7 @@ public final class OsdMessageHandler {
             return; // The reported versions may be outdated, and the new primary sends its own report.
         }
         long id = m.pg().pool();
-        PgPool pool = osdmap.pendingMap().pool(id);
+        PgPool pool = osdmap.pendingMapForPeering().pool(id);
         if (pool == null || pool.pgNum() != m.pg().seed() + 1 || pool.pgNumPending() > m.pg().seed()) {
             return;
         }

@@ -97,7 +97,7 @@ public record OsdmapHistoryRebuilder(KeyValueStore store) {
 
     /** Returns the encoded full OSD map of an epoch, which must be in the store. */
     public Bytes full(int epoch) {
-        Bytes full = store.get(OsdmapService.PREFIX, OsdmapService.FULL + epoch);
+        Bytes full = new StoredOsdMaps(store).full(epoch);
         if (full == null) {
             throw new IllegalStateException("the store lacks OSD map " + epoch);
         }

@@ -4,6 +4,7 @@ import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.PoolLookup;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -14,9 +15,7 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.mon.MonGetPurgedSnaps;
 import io.spirula.common.message.mon.MonGetPurgedSnapsReply;
-import io.spirula.common.message.mon.OsdMapMessage;
 import io.spirula.common.message.pg.OsdPgCreate2;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
@@ -29,18 +28,16 @@ import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.ClusterCreationTime;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,23 +56,32 @@ public final class OsdmapService extends PaxosService {
 
     private static final String METADATA = "osd_metadata";
     private static final int MAX_LOGGED_UPMAPS = 20;
-    /** The most maps in one message. Ceph: osd_map_message_max. */
-    private static final int MAX_MAPS_A_MESSAGE = 40;
+    /** The changes after which an epoch takes no further request. Each change costs time for all earlier ones. */
+    private static final int CHANGES_MAX = 250;
+
+    /** The entries of pg_temp after which an epoch takes no further request, so that its incremental stays small. */
+    private static final int PG_TEMPS_MAX = 10_000;
 
     /**
-     * The maximum bytes of OSD maps queued for one client. Maps are not trimmed while a PG is unclean, so the whole
-     * history may not fit into memory.
+     * Each OSD encodes and stores every full map. So epochs are this far apart for every {@link #OSDS_PER_INTERVAL}
+     * OSDs.
      */
-    private static final long UNDELIVERED_BYTES_MAX = 8 << 20;
+    private static final Duration EPOCH_INTERVAL = Duration.ofMillis(50);
+
+    private static final int OSDS_PER_INTERVAL = 500;
 
     private final Clock clock;
-    private final Uuid fsid;
+    private final StoredOsdMaps history;
+    private final OsdMapSender sender;
     private final MonSessionMap sessions;
     private final Supplier<OsdMapIncremental> firstIncrement;
     private OsdMap map;
     private CreatingPgs creating = CreatingPgs.NONE;
     private CreatingPgs storedCreating = CreatingPgs.NONE;
     private OsdMapIncremental.Builder pending;
+    private int pendingChanges;
+    private int pendingPgTemps;
+    private long nextEpochNanos;
     private boolean isPreviewing;
     private @Nullable OsdMap pendingMap;
 
@@ -116,14 +122,16 @@ public final class OsdmapService extends PaxosService {
      */
     public OsdmapService(
             KeyValueStore store,
-            Clock clock,
+            Reactor reactor,
             Uuid fsid,
             MonSessionMap sessions,
             Supplier<OsdMapIncremental> firstIncrement,
             TrimLimits trimLimits) {
         super(PREFIX, store);
-        this.clock = clock;
-        this.fsid = fsid;
+        clock = reactor.clock();
+        nextEpochNanos = clock.nanoTime();
+        history = new StoredOsdMaps(store);
+        sender = new OsdMapSender(this, history, reactor);
         this.sessions = sessions;
         this.firstIncrement = firstIncrement;
         this.trimLimits = trimLimits;
@@ -139,8 +147,19 @@ public final class OsdmapService extends PaxosService {
     }
 
     @Override
-    protected long trimFloor() {
-        return trimLimits.oldestNeeded().getAsLong();
+    protected long trimFloor(long wanted) {
+        long floor = Math.min(wanted, trimLimits.oldestNeeded().getAsLong());
+        return floor > firstCommitted() ? history.lastFull(floor) : floor;
+    }
+
+    @Override
+    protected boolean isFull() {
+        return pendingChanges >= CHANGES_MAX || pendingPgTemps >= PG_TEMPS_MAX;
+    }
+
+    @Override
+    protected long proposalDelayNanos() {
+        return isFull() ? 0 : nextEpochNanos - clock.nanoTime();
     }
 
     /** Adds a listener that is called with every new map after its commit. */
@@ -204,6 +223,7 @@ public final class OsdmapService extends PaxosService {
     public void change(Consumer<OsdMapIncremental.Builder> change) {
         if (!isPreviewing) {
             propose();
+            pendingChanges++;
         }
         change.accept(pending);
         pendingMap = null;
@@ -212,6 +232,7 @@ public final class OsdmapService extends PaxosService {
     void setPgTemp(PgId pg, List<Integer> acting) {
         propose();
         pending.putPgTemp(pg, acting);
+        pendingPgTemps++;
         lacksPeeringChanges = true;
     }
 
@@ -269,18 +290,20 @@ public final class OsdmapService extends PaxosService {
     @Override
     protected void updateFromPaxos(long version) {
         if (version == map.epoch() + 1L && map.epoch() > 0) {
-            Bytes increment = stored(Long.toString(version));
+            Bytes increment = history.increment(version);
             if (increment != null) {
                 map = map.apply(OsdMapIncremental.CODEC.fromBytes(increment));
             }
         }
         if (map.epoch() != version) {
-            Bytes full = stored(FULL + version);
+            OsdMap full = history.map(version);
             if (full == null) {
                 throw new IllegalStateException("the store lacks OSD map " + version);
             }
-            map = OsdMap.CODEC.fromBytes(full);
+            map = full;
         }
+        sender.mapChanged();
+        nextEpochNanos = clock.nanoTime() + EPOCH_INTERVAL.toNanos() * (map.numUpOsds() / OSDS_PER_INTERVAL);
         Bytes stored = store().get(CREATING, "creating");
         CreatingPgs before = creating.without(createdPgs);
         storedCreating = stored == null ? CreatingPgs.NONE : CreatingPgs.CODEC.fromBytes(stored);
@@ -295,6 +318,8 @@ public final class OsdmapService extends PaxosService {
     protected void createPending() {
         pending = OsdMapIncremental.after(map);
         pendingMap = null;
+        pendingChanges = 0;
+        pendingPgTemps = 0;
         pgsToRecreate.clear();
         pendingMetadata.clear();
         skippedSnaps.clear();
@@ -313,7 +338,9 @@ public final class OsdmapService extends PaxosService {
         OsdMapIncremental increment = pending.build().sealed(map);
         OsdMap next = map.apply(increment);
         transaction.put(prefix(), Long.toString(version), increment.encoded());
-        transaction.put(prefix(), FULL + version, next.encoded());
+        if (StoredOsdMaps.needsFull(next)) {
+            transaction.put(prefix(), FULL + version, next.encoded());
+        }
         if (isNew()) {
             transaction.append(ClusterCreationTime.storing(next.created()));
         }
@@ -367,7 +394,7 @@ public final class OsdmapService extends PaxosService {
 
     /** Removes the upmaps that violate the pools, rules or weights of the next map. */
     private void removeInvalidUpmaps(OsdMap next) {
-        UpmapCleanup cleanup = UpmapCleanup.of(next);
+        UpmapCleanup cleanup = UpmapCleanup.since(map, next);
         cleanup.addTo(pending);
         cleanup.dropped().entrySet().stream()
                 .limit(MAX_LOGGED_UPMAPS)
@@ -420,7 +447,7 @@ public final class OsdmapService extends PaxosService {
      */
     @Override
     public void tick() {
-        pendingMap().pools().forEach((id, pool) -> {
+        pendingMapForPeering().pools().forEach((id, pool) -> {
             boolean isCommitted = map.pool(id) != null;
             if (pool.has(PoolFlag.CREATING) && isCommitted && leftByPool.getOrDefault(id, 0) == 0) {
                 change(inc -> inc.putPool(
@@ -439,70 +466,22 @@ public final class OsdmapService extends PaxosService {
 
     @Override
     protected void afterCommit() {
-        sessions.subscribers("osdmap", this::sendMaps);
+        sessions.subscribers("osdmap", sender::sendMaps);
         sessions.subscribers("osd_pg_creates", this::sendCreates);
     }
 
-    /** Sends a subscriber the maps that it does not have yet. A client that is far behind needs several calls. */
-    public void sendMaps(MonSession session) {
-        MonSession.Subscription s = session.subscriptions().get("osdmap");
-        if (s == null || Long.compareUnsigned(map.epoch(), s.next()) < 0 || map.epoch() == 0) {
-            return;
-        }
-        if (s.next() == 0) {
-            session.send(fullMap(map.epoch()));
-        } else {
-            boolean isClient = session.name().type() == EntityType.CLIENT;
-            int next = sendIncrements(session, (int) s.next(), isClient ? UNDELIVERED_BYTES_MAX : Long.MAX_VALUE);
-            if (next <= map.epoch()) {
-                session.subscribe("osdmap", next, s.onetime());
-                return;
-            }
-        }
-        session.osdEpoch(map.epoch());
-        session.sent("osdmap", map.epoch());
-    }
-
-    private OsdMapMessage fullMap(int epoch) {
-        return message(Map.of(), Map.of(epoch, encodedFull(epoch)));
-    }
-
-    private OsdMapMessage message(Map<Integer, Bytes> increments, Map<Integer, Bytes> fulls) {
-        return new OsdMapMessage(fsid, increments, fulls, (int) firstCommitted(), map.epoch(), Map.of());
-    }
-
-    /** Sends all incrementals since {@code first}. If that epoch has been trimmed, begins with the oldest full map. */
-    public void sendIncrements(MonSession session, int first) {
-        sendIncrements(session, first, Long.MAX_VALUE);
+    public OsdMapSender sender() {
+        return sender;
     }
 
     /**
-     * Sends incremental OSD maps from epoch {@code first} until {@code undeliveredBytesMax} bytes are queued on the
-     * connection. Returns the first epoch that was not sent.
+     * Answers a routed request with the maps after epoch {@code has}. The answer only names the first epoch, because
+     * the monitor that has the OSD's connection sends the maps from its own store.
      */
-    private int sendIncrements(MonSession session, int first, long undeliveredBytesMax) {
-        BooleanSupplier belowLimit = () -> session.connection().undeliveredBytes() < undeliveredBytesMax;
-        int at = first;
-        int oldest = (int) firstCommitted();
-        if (at < oldest && belowLimit.getAsBoolean()) {
-            session.send(fullMap(oldest));
-            at = oldest + 1;
-        }
-        while (at <= map.epoch() && belowLimit.getAsBoolean()) {
-            Map<Integer, Bytes> part = new TreeMap<>();
-            for (; at <= map.epoch() && part.size() < MAX_MAPS_A_MESSAGE; at++) {
-                part.put(at, encodedIncrement(at));
-            }
-            session.send(message(part, Map.of()));
-        }
-        return at;
-    }
-
-    /** Sends an OSD the maps after epoch {@code has}, except those that this session has already received. */
     void sendNewerMaps(MonSession session, int has) {
         int known = Math.max(has, session.osdEpoch());
         if (known < map.epoch()) {
-            sendIncrements(session, known + 1);
+            session.send(sender.message(Map.of(known + 1, Bytes.EMPTY), Map.of()));
             session.osdEpoch(map.epoch());
         }
     }
@@ -516,40 +495,15 @@ public final class OsdmapService extends PaxosService {
         return pendingNow.isUp(osd) && pendingNow.osd(osd).client().equals(session.addrs());
     }
 
-    /** Returns the requested full and incremental OSD maps, as far as the store has them. Ceph: MMonGetOSDMap. */
-    public OsdMapMessage maps(int fullFirst, int fullLast, int incrementalFirst, int incrementalLast) {
-        Map<Integer, Bytes> fulls = range(fullFirst, fullLast, this::encodedFull);
-        return message(range(incrementalFirst, incrementalLast, this::encodedIncrement), fulls);
-    }
-
-    private Map<Integer, Bytes> range(int first, int last, IntFunction<Bytes> encoded) {
-        Map<Integer, Bytes> part = new TreeMap<>();
-        int end = Math.min(last, map.epoch());
-        for (int e = Math.max(first, (int) firstCommitted());
-                last != 0 && e <= end && part.size() < MAX_MAPS_A_MESSAGE;
-                e++) {
-            part.put(e, encoded.apply(e));
-        }
-        return part;
-    }
-
     /** Returns the snapshots that were purged in a range of epochs. */
     public MonGetPurgedSnapsReply purgedSnaps(MonGetPurgedSnaps range) {
         PurgedSnaps.PurgedSnapsPage listing = purgedSnaps.list(range.start(), range.last());
         return new MonGetPurgedSnapsReply(version(), range.start(), listing.last(), listing.snaps());
     }
 
-    private Bytes encodedFull(int epoch) {
-        return Objects.requireNonNullElse(stored(FULL + Integer.toUnsignedString(epoch)), Bytes.EMPTY);
-    }
-
-    private Bytes encodedIncrement(int epoch) {
-        return Objects.requireNonNullElse(stored(Integer.toUnsignedString(epoch)), Bytes.EMPTY);
-    }
-
     /** Returns the map of an epoch, or null if it is not in the store. */
     public @Nullable OsdMap mapOf(long epoch) {
-        return epoch == map.epoch() ? map : stored(FULL + epoch, OsdMap.CODEC);
+        return epoch == map.epoch() ? map : history.map(epoch);
     }
 
     /** Sends an OSD the placement groups that it must create. Ceph: send_pg_creates. */

@@ -20,11 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class PaxosProposalQueue implements PaxosDriver.Listener {
     private static final int MAX_WAITING = 100_000;
     private static final Duration PROPOSE_INTERVAL = Duration.ofSeconds(1);
-    /**
-     * The minimum interval between proposals with changes that peering PGs wait for (up_thru, pg_temp). It is shorter
-     * than paxos_propose_interval, which Ceph applies to these changes, too.
-     */
-    private static final Duration AWAITED_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration MIN_WAIT = Duration.ofMillis(50);
 
@@ -37,6 +32,7 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
     private final ArrayDeque<Runnable> waitingForReadable = new ArrayDeque<>();
     private StoreTransaction unversionedChanges = new StoreTransaction();
     private boolean scheduled;
+    private boolean delayed;
     private boolean batching;
     private long batchDeadlineNanos;
     private long committedNanos;
@@ -127,7 +123,7 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
         if (!leading) {
             return false;
         }
-        if (begun && paxos.isWriteable() && waitingForWriteable.isEmpty() && !draining) {
+        if (begun && paxos.isWriteable() && waitingForWriteable.isEmpty() && !draining && !isFull()) {
             request.run();
             return true;
         }
@@ -189,21 +185,10 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
      * paxos_propose_interval.
      */
     void requestSoon() {
-        request(PROPOSE_INTERVAL);
-    }
 
-    /**
-     * Proposes the pending changes with a shorter batching delay than {@link #requestSoon}, because peering PGs cannot
-     * serve clients before the commit.
-     */
-    public void requestAwaited() {
-        request(AWAITED_INTERVAL);
-    }
-
-    private void request(Duration interval) {
         long now = reactor.clock().nanoTime();
         long idleNanos = now - committedNanos;
-        Duration wait = idleNanos >= interval.toNanos() ? MIN_WAIT : interval.minusNanos(idleNanos);
+        Duration wait = idleNanos >= PROPOSE_INTERVAL.toNanos() ? MIN_WAIT : PROPOSE_INTERVAL.minusNanos(idleNanos);
         long end = now + wait.toNanos();
         if (!scheduled && (!batching || end < batchDeadlineNanos)) {
             batching = true;
@@ -224,8 +209,33 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
         }
     }
 
+    private boolean isFull() {
+        for (PaxosService service : services) {
+            if (service.isDirty() && service.isFull()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a service delays the proposal, and then arranges for another attempt. */
+    private boolean delay() {
+        long nanos = 0;
+        for (PaxosService service : services) {
+            nanos = Math.max(nanos, service.isDirty() ? service.proposalDelayNanos() : 0);
+        }
+        if (nanos > 0 && !delayed) {
+            delayed = true;
+            reactor.schedule(Duration.ofNanos(nanos), () -> {
+                delayed = false;
+                proposeIfPossible();
+            });
+        }
+        return nanos > 0;
+    }
+
     private void proposeIfPossible() {
-        if (!paxos.isWriteable() || draining || !begun) {
+        if (!paxos.isWriteable() || draining || !begun || delay()) {
             return;
         }
         StoreTransaction value = unversionedChanges;
@@ -270,8 +280,8 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
         }
         draining = true;
         try {
-            for (Runnable request = waitingForWriteable.poll(); request != null; request = waitingForWriteable.poll()) {
-                request.run();
+            while (!waitingForWriteable.isEmpty() && !isFull()) {
+                waitingForWriteable.remove().run();
             }
         } finally {
             draining = false;

@@ -57,12 +57,19 @@ public abstract class PaxosService {
         return 500;
     }
 
-    /**
-     * Returns the oldest version that must not be trimmed, even if more than {@link #versionsKept} versions then
-     * remain. By default there is no such limit.
-     */
-    protected long trimFloor() {
-        return Long.MAX_VALUE;
+    /** Returns the oldest version that must remain if those before {@code wanted} are due to be trimmed. */
+    protected long trimFloor(long wanted) {
+        return wanted;
+    }
+
+    /** Returns whether the pending state is so large that further requests must wait for the next version. */
+    protected boolean isFull() {
+        return false;
+    }
+
+    /** Returns how much longer the pending state collects changes. It is proposed if the result is not positive. */
+    protected long proposalDelayNanos() {
+        return 0;
     }
 
     /** Removes the data of one version from the store. */
@@ -162,7 +169,7 @@ public abstract class PaxosService {
     }
 
     private void trim(StoreTransaction transaction) {
-        long end = Math.min(Math.min(lastCommitted - versionsKept(), trimFloor()), firstCommitted + 100);
+        long end = trimFloor(Math.min(lastCommitted - versionsKept(), firstCommitted + 100));
         if (firstCommitted == 0 || end <= firstCommitted) {
             return;
         }

@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A connection whose peer is a test. Records the sent messages. */
-final class FakeConnection implements Connection {
+public class FakeConnection implements Connection {
     final List<Message> sent = new ArrayList<>();
     private final EntityName name;
     private final Bytes caps;
@@ -43,7 +43,7 @@ final class FakeConnection implements Connection {
         this(name, caps, EntityAddrs.of(EntityAddr.msgr2("127.0.0.1", port, 7)));
     }
 
-    FakeConnection(EntityName name, String caps, EntityAddrs addrs) {
+    public FakeConnection(EntityName name, String caps, EntityAddrs addrs) {
         this.name = name;
         this.caps = AuthCaps.encode(caps);
         this.addrs = addrs;

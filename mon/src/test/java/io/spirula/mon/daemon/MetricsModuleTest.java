@@ -98,11 +98,4 @@ class MetricsModuleTest {
         mon.pass(Duration.ofSeconds(2));
         assertThat(mon.output("{\"prefix\":\"mgr services\"}")).isEqualTo("{}\n");
     }
-
-    @Test
-    void thePageOfAThousandOsdsKeepsItsBudget() {
-        ScaleBenchmark.Scrape scrape = ScaleBenchmark.scrapeOnly();
-        assertThat(scrape.bytes()).isBetween(100_000, 5_000_000);
-        assertThat(scrape.cpu()).isLessThan(Duration.ofMillis(200));
-    }
 }

@@ -164,7 +164,7 @@ class PoolResizingTest {
         assertThat(pool().lastPgMergeMeta().sourceVersion()).isEqualTo(source);
         assertThat(pool().lastPgMergeMeta().targetVersion()).isEqualTo(target);
         assertThat(pool().lastPgMergeMeta().readyEpoch()).isEqualTo(map().epoch());
-        assertThat(mon.mgr().reports().pgMap().pgs()).doesNotContainKey(new PgId(1, 3));
+        assertThat(mon.mgr().reports().pgMap().pgStats()).doesNotContainKey(new PgId(1, 3));
 
         allAreClean(100);
         allAreClean(100);

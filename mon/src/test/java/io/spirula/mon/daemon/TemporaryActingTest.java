@@ -3,9 +3,11 @@ package io.spirula.mon.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.message.osd.OsdBeacon;
 import io.spirula.common.message.osd.OsdPgTemp;
 import io.spirula.common.types.PgId;
 import java.lang.management.ManagementFactory;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -68,6 +70,7 @@ class TemporaryActingTest {
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < 20; i++) {
             send(i % 3, wish(ledBy(2), true));
+            mon.monitor.dispatch(osds.get(0), new OsdBeacon(map().epoch(), List.of(), 1, Instant.EPOCH, 300));
         }
         long bytes = threads.getCurrentThreadAllocatedBytes() - before;
 

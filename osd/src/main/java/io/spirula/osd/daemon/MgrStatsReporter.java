@@ -1,6 +1,7 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.config.MgrConfigReportEncoder;
+import io.spirula.common.control.StatsReportFilter;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
@@ -50,6 +51,7 @@ final class MgrStatsReporter {
     private final HeartbeatService heartbeats;
     private final MgrConfigReportEncoder config;
     private final RbdImageIoCounters images = new RbdImageIoCounters();
+    private final StatsReportFilter filter = new StatsReportFilter();
     private MgrMap manager = MgrMap.EMPTY;
     private @Nullable Connection connection;
     private Reactor.@Nullable Timer timer;
@@ -89,6 +91,7 @@ final class MgrStatsReporter {
         }
         Connection fresh = core.network.clients().connect(EntityType.MGR, addrs);
         connection = fresh;
+        filter.reset();
         fresh.send(new MgrOpen(Integer.toString(core.whoami), "osd", null, config.whole(), Bytes.EMPTY));
         changed();
     }
@@ -140,6 +143,7 @@ final class MgrStatsReporter {
 
     /** Sends a stats report to the manager immediately, and returns its sequence number. */
     long reportNow() {
+        filter.reset();
         report();
         return numbered();
     }
@@ -161,6 +165,11 @@ final class MgrStatsReporter {
                 stats.put(pg.id().pg(), pg.stats());
             }
         }
+        Map<PgId, PgStats> due =
+                filter.select(stats, current, core.reactor.clock().nanoTime());
+        if (due == null) {
+            return;
+        }
         measureCommits();
         Map<Long, PoolUsage> usage = core.store.poolUsage();
         Map<Long, StoreStatfs> pools = new TreeMap<>();
@@ -168,7 +177,7 @@ final class MgrStatsReporter {
             pools.computeIfAbsent(pg.id().pg().pool(), pool -> statfs(usage.getOrDefault(pool, PoolUsage.NONE)));
         }
         PoolUsage all = usage.values().stream().reduce(PoolUsage.NONE, PoolUsage::plus);
-        to.send(new PgStatsReport(0, current.fsid(), osdStat(all), stats, current.epoch(), pools));
+        to.send(new PgStatsReport(0, current.fsid(), osdStat(all), due, current.epoch(), pools));
         to.send(new MgrReport(
                 Integer.toString(core.whoami),
                 List.of(),
@@ -232,7 +241,7 @@ final class MgrStatsReporter {
                 1,
                 0,
                 0,
-                heartbeats.pingTimes());
+                StatsReportFilter.slowest(heartbeats.pingTimes()));
     }
 
     /** Returns the alert that names the damaged objects of this OSD's PGs, if there are any. */

@@ -124,7 +124,7 @@ public final class MgrConf {
             .level("basic")
             .services("mgr")
             .effect(AT_START)
-            .about("seconds between daemons' reports to the manager");
+            .about("seconds between daemons' reports to the manager; an OSD takes at least 1 for every 500 OSDs");
     public static final Setting<Long> MGR_STATS_THRESHOLD = ALL.integer("mgr_stats_threshold", INT, 5)
             .min("0")
             .max("11")

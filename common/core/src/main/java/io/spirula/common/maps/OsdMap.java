@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,10 @@ public final class OsdMap extends OsdMapFields {
     /** The CRC of the encoded map, or 0 until the map has been encoded. */
     private volatile int crc;
 
+    private volatile @Nullable OsdCounts counts;
+
+    private record OsdCounts(int existing, int up, int in) {}
+
     OsdMap() {}
 
     @Override
@@ -43,6 +48,7 @@ public final class OsdMap extends OsdMapFields {
         OsdMap copy = super.copy();
         copy.mapping = null;
         copy.crc = 0;
+        copy.counts = null;
         return copy;
     }
 
@@ -114,15 +120,28 @@ public final class OsdMap extends OsdMapFields {
     }
 
     public int numOsds() {
-        return (int) Arrays.stream(osds).filter(OsdMapEntry::exists).count();
+        return counts().existing;
     }
 
     public int numUpOsds() {
-        return (int) Arrays.stream(osds).filter(OsdMapEntry::isUp).count();
+        return counts().up;
     }
 
     public int numInOsds() {
-        return (int) Arrays.stream(osds).filter(OsdMapEntry::isIn).count();
+        return counts().in;
+    }
+
+    private OsdCounts counts() {
+        OsdCounts known = counts;
+        if (known == null) {
+            known = new OsdCounts(count(OsdMapEntry::exists), count(OsdMapEntry::isUp), count(OsdMapEntry::isIn));
+            counts = known;
+        }
+        return known;
+    }
+
+    private int count(Predicate<OsdMapEntry> counted) {
+        return (int) Arrays.stream(osds).filter(counted).count();
     }
 
     // ---- pools

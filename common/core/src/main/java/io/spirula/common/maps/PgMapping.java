@@ -23,9 +23,16 @@ public final class PgMapping {
      */
     private static final int MAX_KEPT = 1 << 18;
 
+    /**
+     * The number of consecutive PGs whose part of the cache is allocated at once. An OSD keeps dozens of maps, and maps
+     * only its own PGs in each.
+     */
+    private static final int PAGE_PGS = 64;
+
     private final OsdMap map;
     private final int[] weights;
-    private final Map<Long, AtomicReferenceArray<@Nullable UpActing>> kept = new ConcurrentHashMap<>();
+    private final Map<Long, AtomicReferenceArray<@Nullable AtomicReferenceArray<@Nullable UpActing>>> kept =
+            new ConcurrentHashMap<>();
 
     PgMapping(OsdMap map) {
         this.map = map;
@@ -42,12 +49,17 @@ public final class PgMapping {
         if (pool.pgNum() > MAX_KEPT || pool.pgpNum() > pool.pgNum()) {
             return compute(pool, raw);
         }
-        var ofPool = kept.computeIfAbsent(raw.pool(), id -> new AtomicReferenceArray<>(pool.pgNum()));
+        var ofPool = kept.computeIfAbsent(raw.pool(), id -> new AtomicReferenceArray<>(pool.pgNum() / PAGE_PGS + 1));
         int pg = pool.pgOf(raw.seed());
-        UpActing result = ofPool.get(pg);
+        var page = ofPool.get(pg / PAGE_PGS);
+        if (page == null) {
+            page = new AtomicReferenceArray<>(PAGE_PGS);
+            ofPool.set(pg / PAGE_PGS, page);
+        }
+        UpActing result = page.get(pg % PAGE_PGS);
         if (result == null) {
             result = compute(pool, new PgId(raw.pool(), pg));
-            ofPool.set(pg, result);
+            page.set(pg % PAGE_PGS, result);
         }
         return result;
     }

@@ -1,16 +1,19 @@
 package io.spirula.common.maps;
 
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.PgId;
 import io.spirula.crush.RulePlacementVerifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,38 @@ import org.jspecify.annotations.Nullable;
 public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId, List<UpmapItem>> simplified) {
     /** Checks all upmaps of an OSD map. */
     public static UpmapCleanup of(OsdMap map) {
-        return new UpmapValidator(map).run();
+        return new UpmapValidator(map).run(pg -> true);
+    }
+
+    /** Checks only the upmaps that may have become invalid since {@code before}, whose upmaps must all be valid. */
+    public static UpmapCleanup since(OsdMap before, OsdMap map) {
+        if (!hasSameDevices(before, map)) {
+            return of(map);
+        }
+        return new UpmapValidator(map)
+                .run(pg -> !isPlacedAlike(before.pool(pg.pool()), map.pool(pg.pool()))
+                        || !Objects.equals(before.pgUpmap.get(pg), map.pgUpmap.get(pg))
+                        || !Objects.equals(before.pgUpmapItems.get(pg), map.pgUpmapItems.get(pg)));
+    }
+
+    private static boolean hasSameDevices(OsdMap a, OsdMap b) {
+        return a.crush().equals(b.crush())
+                && a.requireOsdRelease == b.requireOsdRelease
+                && a.maxOsd() == b.maxOsd()
+                && IntStream.range(0, a.maxOsd())
+                        .allMatch(osd -> a.exists(osd) == b.exists(osd)
+                                && a.osd(osd).weight() == b.osd(osd).weight());
+    }
+
+    private static boolean isPlacedAlike(@Nullable PgPool a, @Nullable PgPool b) {
+        return a != null
+                && b != null
+                && a.crushRule() == b.crushRule()
+                && a.size() == b.size()
+                && a.pgNum() == b.pgNum()
+                && a.pgNumPending() == b.pgNumPending()
+                && a.pgpNum() == b.pgpNum()
+                && a.has(PoolFlag.HASHPSPOOL) == b.has(PoolFlag.HASHPSPOOL);
     }
 
     /** Adds the removal of the invalid upmaps to the incremental that produces the checked OSD map. */
@@ -46,10 +80,10 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
             mapping = new PgMapping(map);
         }
 
-        UpmapCleanup run() {
-            SortedSet<PgId> pgs = new TreeSet<>(map.pgUpmap.keySet());
-            pgs.addAll(map.pgUpmapItems.keySet());
-            pgs.forEach(this::check);
+        UpmapCleanup run(Predicate<PgId> suspect) {
+            Stream.concat(map.pgUpmap.keySet().stream(), map.pgUpmapItems.keySet().stream())
+                    .filter(suspect)
+                    .forEach(this::check);
             return new UpmapCleanup(dropped, simplified);
         }
 

@@ -118,6 +118,15 @@ public final class ObjectStats {
         return combine(other, -1);
     }
 
+    /** Returns these sums with the summand {@code before} replaced by {@code after}. */
+    public ObjectStats replacing(ObjectStats before, ObjectStats after) {
+        long[] sum = values.clone();
+        for (int i = 0; i < sum.length; i++) {
+            sum[i] += after.values[i] - before.values[i];
+        }
+        return new ObjectStats(sum);
+    }
+
     /** Returns the sums divided by {@code parts}, rounded down. */
     public ObjectStats share(int parts) {
         long[] shares = values.clone();

@@ -256,28 +256,28 @@ public record PgStats(
         int reportedEpoch = in.i32();
         long lowState = in.u32();
         EVersion logStart = in.get(EVersion.CODEC);
-        EVersion ondiskLogStart = in.get(EVersion.CODEC);
+        EVersion ondiskLogStart = shared(in.get(EVersion.CODEC), logStart);
         int created = in.i32();
         int lastEpochClean = in.i32();
-        PgId parent = in.get(PgId.CODEC);
+        PgId parent = shared(in.get(PgId.CODEC), EMPTY.parent);
         int parentSplitBits = in.i32();
         EVersion lastScrub = in.get(EVersion.CODEC);
         Instant lastScrubStamp = in.time();
         ObjectStats stats = in.get(ObjectStats.COLLECTION_CODEC);
         long logSize = in.u64();
         long ondiskLogSize = in.u64();
-        List<Integer> up = in.list(Decoder::i32);
-        List<Integer> acting = in.list(Decoder::i32);
+        List<Integer> up = in.list(4, Decoder::i32);
+        List<Integer> acting = shared(in.list(4, Decoder::i32), up);
         Instant fresh = in.time();
         Instant change = in.time();
-        Instant active = in.time();
-        Instant clean = in.time();
-        Instant unstale = in.time();
+        Instant active = shared(in.time(), fresh);
+        Instant clean = shared(in.time(), fresh);
+        Instant unstale = shared(in.time(), fresh);
         int mappingEpoch = in.i32();
         EVersion lastDeepScrub = in.get(EVersion.CODEC);
         Instant lastDeepScrubStamp = in.time();
         boolean statsInvalid = in.bool();
-        Instant lastCleanScrubStamp = in.time();
+        Instant lastCleanScrubStamp = shared(in.time(), lastScrubStamp);
         Instant becameActive = in.time();
         boolean dirtyInvalid = in.bool();
         int upPrimary = in.i32();
@@ -285,15 +285,15 @@ public record PgStats(
         boolean omapInvalid = in.bool();
         boolean hitSetInvalid = in.bool();
         List<Integer> blockedBy = in.list(Decoder::i32);
-        Instant undegraded = in.time();
-        Instant fullsized = in.time();
+        Instant undegraded = shared(in.time(), fresh);
+        Instant fullsized = shared(in.time(), fresh);
         boolean hitSetBytesInvalid = in.bool();
-        Instant peered = in.time();
-        Instant becamePeered = in.time();
+        Instant peered = shared(in.time(), fresh);
+        Instant becamePeered = shared(in.time(), becameActive);
         boolean pinInvalid = in.bool();
         int snapTrimQueueLength = in.i32();
         long state = in.u32() << 32 | lowState;
-        IntervalSet purgedSnaps = in.get(IntervalSet.CODEC);
+        IntervalSet purgedSnaps = shared(in.get(IntervalSet.CODEC), IntervalSet.EMPTY);
         boolean manifestInvalid = in.bool();
         return new PgStats(
                 version,
@@ -336,5 +336,10 @@ public record PgStats(
                 structVersion >= 26 ? in.list(d -> d.get(PgShard.CODEC)) : List.of(),
                 structVersion >= 26 ? in.map(PastIntervals::shards, Decoder::i32) : Map.of(),
                 structVersion >= WITH_ACTIVITY ? PgScrubAndSnapTrimStats.decode(in) : PgScrubAndSnapTrimStats.NONE);
+    }
+
+    /** Returns {@code usual} in place of an equal value, because a manager may keep the statistics of a million PGs. */
+    private static <T> T shared(T decoded, T usual) {
+        return decoded.equals(usual) ? usual : decoded;
     }
 }

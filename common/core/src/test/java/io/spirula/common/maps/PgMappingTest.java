@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.ObjectHash;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.PgId;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -63,5 +64,17 @@ class PgMappingTest {
     @Test
     void aPoolThatDoesNotExistIsNowhere() {
         assertThat(OsdMapCorpus.map(99).pgToUpActing(new PgId(77, 0))).isEqualTo(UpActing.NOWHERE);
+    }
+
+    @Test
+    void aMapThatPlacesOnePgOfALargePoolNeedsLittleMemory() {
+        OsdMap first = InitialOsdMap.withPool(Racks.of(1, 4, 1), 14, 14);
+        PgId pg = new PgId(first.pools().firstKey(), 65_535);
+        UpActing expected = first.pgToUpActing(pg);
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        UpActing again = first.toBuilder().build().pgToUpActing(pg);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(65_536);
+        assertThat(again).isEqualTo(expected);
     }
 }

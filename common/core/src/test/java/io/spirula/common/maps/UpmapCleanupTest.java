@@ -2,6 +2,7 @@ package io.spirula.common.maps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.PgId;
 import io.spirula.crush.CrushMap;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,5 +139,28 @@ class UpmapCleanupTest {
             }
         }
         return map.apply(changes.build());
+    }
+
+    @Test
+    void onlyTheUpmapsThatAChangeConcernsAreCheckedAgain() {
+        for (int seed = 0; seed < 20; seed++) {
+            OsdMap map = RandomUpmaps.of(seed);
+            assertThat(UpmapCleanup.since(Racks.down(map, 0), map).dropped().keySet())
+                    .allMatch(pg -> map.pool(pg.pool()) == null);
+            TreeMap<Long, PgPool> resized = new TreeMap<>(map.pools());
+            resized.replaceAll(
+                    (id, pool) -> pool.toBuilder().size(pool.size() + 1).build());
+            for (OsdMap before : List.of(
+                    Racks.with(map, 0, osd -> osd.withWeight(7)),
+                    Racks.with(map, 0, osd -> osd.withState(0)),
+                    map.toBuilder().crush(CrushMap.empty()).build(),
+                    map.toBuilder().pools(resized).build(),
+                    map.toBuilder()
+                            .pgUpmap(new TreeMap<>())
+                            .pgUpmapItems(new TreeMap<>())
+                            .build())) {
+                assertThat(UpmapCleanup.since(before, map)).isEqualTo(UpmapCleanup.of(map));
+            }
+        }
     }
 }

@@ -84,7 +84,7 @@ public final class FinalStateChecker {
      * @throws SimulationFailure if they differ
      */
     public static void isCountedRight(SimCluster cluster) {
-        for (Map.Entry<PgId, PgStats> pg : cluster.pgMap().pgs().entrySet()) {
+        for (Map.Entry<PgId, PgStats> pg : cluster.pgMap().pgStats().entrySet()) {
             ShardPgId id = cluster.osdMap().primaryShard(pg.getKey());
             int primary = pg.getValue().mapping().actingPrimary();
             ObjectStore store = cluster.osds().get(primary).store();

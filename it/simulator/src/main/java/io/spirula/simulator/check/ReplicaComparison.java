@@ -30,7 +30,7 @@ public final class ReplicaComparison {
      * @throws SimulationFailure with the first difference
      */
     public static void compare(SimCluster cluster) {
-        for (Map.Entry<PgId, PgStats> pg : cluster.pgMap().pgs().entrySet()) {
+        for (Map.Entry<PgId, PgStats> pg : cluster.pgMap().pgStats().entrySet()) {
             PgOsdMapView members = PgOsdMapView.of(cluster.osdMap(), pg.getKey());
             if (members.redundancy() instanceof StripeLayout layout) {
                 new ShardComparison(cluster, pg.getKey(), layout, members.acting()).compare();

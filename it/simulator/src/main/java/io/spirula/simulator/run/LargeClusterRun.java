@@ -121,7 +121,7 @@ public final class LargeClusterRun {
                 "seed %d: %d OSDs, %d PGs, %d events, trace %016x",
                 simulation.seed(),
                 cluster.osds().size(),
-                cluster.pgMap().pgs().size(),
+                cluster.pgMap().pgStats().size(),
                 simulation.executedEvents(),
                 simulation.traceHash());
     }
@@ -197,7 +197,7 @@ public final class LargeClusterRun {
 
     private boolean isCleanWithout(List<SimOsd> rack) {
         List<Integer> lost = rack.stream().map(SimOsd::id).toList();
-        return cluster.pgMap().pgs().values().stream()
+        return cluster.pgMap().pgStats().values().stream()
                 .allMatch(pg ->
                         SimCluster.isClean(pg) && pg.mapping().acting().stream().noneMatch(lost::contains));
     }

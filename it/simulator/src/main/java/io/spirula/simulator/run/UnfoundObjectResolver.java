@@ -52,7 +52,7 @@ final class UnfoundObjectResolver {
     }
 
     void poll() {
-        Map<PgId, PgStats> pgs = cluster.pgMap().pgs();
+        Map<PgId, PgStats> pgs = cluster.pgMap().pgStats();
         lacking.keySet().removeIf(pg -> !context.hasDamagedReplicas() || !hasUnfoundObjects(pgs.get(pg)));
         if (!context.hasDamagedReplicas()) {
             return; // objects that are unfound although all replicas were good must not be marked lost
