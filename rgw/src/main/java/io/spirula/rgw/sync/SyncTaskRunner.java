@@ -32,6 +32,9 @@ final class SyncTaskRunner {
      * @param task returns the pause before its next run
      */
     void repeat(String name, Duration delay, Supplier<CompletableFuture<Duration>> task) {
+        if (closed) {
+            return; // The reactor may have stopped, too.
+        }
         reactor.schedule(delay, () -> {
             if (!closed) {
                 CompletableFuture<Duration> run = FutureFailures.attempt(task);
