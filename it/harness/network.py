@@ -47,15 +47,16 @@ class Network:
 
 
 class Relay:
-    """Passes connections between the sites. While it is cut, nothing arrives."""
+    """Passes connections between the sites. While it is cut, nothing arrives. It listens at `address`."""
 
-    def __init__(self):
+    def __init__(self, address="127.0.0.1"):
+        self.address = address
         self.loop, self.cut, self.writers = asyncio.new_event_loop(), False, set()
         self.free_at, self.servers = {}, []
         threading.Thread(target=self.loop.run_forever, daemon=True).start()
 
-    def listen(self, target, site, other):
-        """Returns a port that leads from the site `other` to the port `target` of `site`."""
+    def listen(self, target, site, other, port=0):
+        """Returns a port that leads from the site `other` to the port `target` of `site`; by default a free one."""
 
         async def accept(reader, writer):
             ends = [writer]
@@ -64,7 +65,7 @@ class Relay:
                 await asyncio.sleep(2 * DELAY)  # The handshake takes a round trip.
                 far = site.network.socket()
                 far.setblocking(False)
-                far_reader, far_writer = await self.connect(far, target)
+                far_reader, far_writer = await self.connect(far, (site.address, target))
                 ends.append(far_writer)
                 self.writers.add(far_writer)
                 await asyncio.gather(self.pump(reader, far_writer, site), self.pump(far_reader, writer, other))
@@ -74,19 +75,19 @@ class Relay:
                 self.writers.discard(end)
                 end.close()
 
-        port = 0
         for end in (other, site) if site.network.fd else (other,):  # A site may call its own endpoint, too.
             near = end.network.socket()
-            near.bind(("127.0.0.1", port))
+            near.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            near.bind((self.address, port))
             port = near.getsockname()[1]
             self.servers.append(
                 asyncio.run_coroutine_threadsafe(asyncio.start_server(accept, sock=near), self.loop).result()
             )
         return port
 
-    async def connect(self, far, port):
+    async def connect(self, far, address):
         try:
-            await self.loop.sock_connect(far, ("127.0.0.1", port))
+            await self.loop.sock_connect(far, address)
         except OSError:
             far.close()
             raise

@@ -1,4 +1,4 @@
-"""Finds and probes TCP ports on 127.0.0.1."""
+"""Finds and probes TCP ports."""
 import socket
 
 
@@ -9,6 +9,6 @@ def free_port():
         return probe.getsockname()[1]
 
 
-def listens(port):
+def listens(port, address="127.0.0.1"):
     with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
+        return probe.connect_ex((address, port)) == 0

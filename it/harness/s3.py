@@ -22,12 +22,12 @@ class Credentials:
     def __init__(self, access, secret):
         self.access, self.secret = access, secret
 
-    def presign(self, port, method, path, parameters, seconds=3600):
-        """Returns the path and the query of a request to 127.0.0.1 that is valid for some seconds."""
+    def presign(self, port, method, path, parameters, seconds=3600, address="127.0.0.1"):
+        """Returns the path and the query of a request that is valid for some seconds."""
         now, scope = timestamp_and_scope()
         signing = {"X-Amz-Algorithm": ALGORITHM, "X-Amz-Credential": f"{self.access}/{scope}", "X-Amz-Date": now}
         query = canonical_query({**parameters, **signing, "X-Amz-Expires": seconds, "X-Amz-SignedHeaders": "host"})
-        signature = self.signature(now, scope, method, path, query, {"host": f"127.0.0.1:{port}"})
+        signature = self.signature(now, scope, method, path, query, {"host": f"{address}:{port}"})
         return f"{path}?{query}&X-Amz-Signature={signature}"
 
     def sign(self, host, method, path, query, headers):
@@ -47,11 +47,11 @@ class Credentials:
             key = hmac.digest(key, part.encode(), "sha256")
         return key.hex()
 
-    def boto3_client(self, port, **options):
-        """Returns a client for a gateway on 127.0.0.1 that repeats no request. The options are botocore's `Config`."""
+    def boto3_client(self, port, address="127.0.0.1", **options):
+        """Returns a client for a gateway that repeats no request. The options are botocore's `Config`."""
         import boto3  # Some programs run without python3-boto3.
         import botocore.config
 
         config = botocore.config.Config(retries={"total_max_attempts": 1}, proxies={}, **options)
         keys = {"aws_access_key_id": self.access, "aws_secret_access_key": self.secret}
-        return boto3.client("s3", endpoint_url=f"http://127.0.0.1:{port}", region_name=REGION, config=config, **keys)
+        return boto3.client("s3", endpoint_url=f"http://{address}:{port}", region_name=REGION, config=config, **keys)

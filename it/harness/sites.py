@@ -17,6 +17,8 @@ SYSTEM = ["--access-key=SYNCACCESSKEY0000000", "--secret=syncsecretkey0000000000
 class Site:
     """A cluster with one gateway, and an S3 client for it."""
 
+    address = "127.0.0.1"
+
     def __init__(self, name, cluster, osds, namespace):
         self.name, self.cluster, self.osds = name, cluster, osds
         self.network, self.port, self.local = Network(namespace), free_port(), threading.local()
@@ -53,10 +55,10 @@ class Site:
 
     def ask(self, method, path, body=None, **query):
         """Returns the status and the body of the answer; the status is 0 if there is none."""
-        target = CLIENT.presign(self.port, method, path, query)
+        target = CLIENT.presign(self.port, method, path, query, address=self.address)
         for _ in range(2):  # The gateway may have closed an idle connection.
             if not hasattr(self.local, "connection"):
-                self.local.connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)
+                self.local.connection = http.client.HTTPConnection(self.address, self.port, timeout=120)
             try:
                 with self.network.inside():
                     self.local.connection.request(method, target, body)
@@ -121,13 +123,19 @@ class Realm:
     def start(self):
         """Starts the clusters and joins them. Spirula and upstream Ceph take the same commands."""
         east, west = self.sites
-        url = {
-            site: f"http://127.0.0.1:{self.relay.listen(site.port, site, other)}"
+        endpoints = {
+            site: [f"http://127.0.0.1:{self.relay.listen(site.port, site, other)}"]
             for site, other in ((east, west), (west, east))
         }
         for site in self.sites:
             with site.network.inside():
                 site.start()
+        self.join(endpoints)
+
+    def join(self, endpoints):
+        """Creates the realm on running clusters. `endpoints` has the URLs of each site's gateways."""
+        east, west = self.sites
+        url = {site: ",".join(urls) for site, urls in endpoints.items()}
         east.admin("realm", "create", "--rgw-realm=earth", "--default")
         east.admin("zonegroup", "create", "--rgw-zonegroup=world", f"--endpoints={url[east]}", "--master", "--default")
         east.admin(
@@ -145,7 +153,7 @@ class Realm:
             f"--secret={CLIENT.secret}",
         )
         self.serve(east)
-        west.admin("realm", "pull", f"--url={url[east]}", "--default", *SYSTEM)
+        west.admin("realm", "pull", f"--url={endpoints[east][0]}", "--default", *SYSTEM)
         west.admin(
             "zone", "create", "--rgw-zonegroup=world", "--rgw-zone=west", f"--endpoints={url[west]}", "--default",
             *SYSTEM,

@@ -27,6 +27,8 @@ AS_ON_SSD = {
 }
 
 SUITE, RELEASE_VARIABLE = "forky", "SPIRULA_CEPH_RELEASE"
+RELEASE_ROOT = os.environ.get(RELEASE_VARIABLE, f"{CHECKOUT}/it/system/target/ceph/{SUITE}")
+RELEASE_SCRIPT = f"{CHECKOUT}/it/system/ceph-release"
 
 
 def enter_release(*packages):
@@ -35,11 +37,10 @@ def enter_release(*packages):
     The first call installs that Ceph, and each call those of Debian's packages that are missing. The environment
     variable SPIRULA_CEPH_RELEASE names another directory of `it/system/ceph-release`, or, if empty, the host's Ceph.
     """
-    root = os.environ.get(RELEASE_VARIABLE, f"{CHECKOUT}/it/system/target/ceph/{SUITE}")
+    root, script = RELEASE_ROOT, RELEASE_SCRIPT
     if not root:
         print(run("ceph", "--version"), end="", flush=True)
         return
-    script = f"{CHECKOUT}/it/system/ceph-release"
     expect(subprocess.call([script, "make", root, SUITE]) == 0, f"Ceph cannot be installed in {root}")
     if missing := [name for name in packages if not glob.glob(f"{root}/var/lib/dpkg/info/{name}[.:]*list")]:
         expect(subprocess.call([script, "add", root, *missing]) == 0, f"{missing} cannot be installed in {root}")

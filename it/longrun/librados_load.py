@@ -14,8 +14,8 @@ class LibradosLoad:
 
     WORKERS, OBJECTS, LONGEST = 4, 24, 400_000
 
-    def __init__(self, cluster, seed, pool, pause=0):
-        self.pool, self.pause = pool, pause
+    def __init__(self, cluster, seed, pool, pause=0, prefix="librados"):
+        self.pool, self.pause, self.prefix = pool, pause, prefix
         self.connection = rados.Rados(conffile=cluster.conf)
         self.connection.connect()
         self.stopping = False
@@ -35,7 +35,7 @@ class LibradosLoad:
         io = self.connection.open_ioctx(self.pool)
         try:
             while not self.stopping and not self.wrong:
-                name = f"librados-{number}-{rng.randrange(self.OBJECTS)}"
+                name = f"{self.prefix}-{number}-{rng.randrange(self.OBJECTS)}"
                 began = time.time()
                 self.waiting[number] = name, began
                 self.step(io, name, rng)
@@ -44,7 +44,7 @@ class LibradosLoad:
                 self.longest = max(self.longest, time.time() - began)
                 time.sleep(self.pause)
             for n in range(self.OBJECTS):
-                self.check(io, f"librados-{number}-{n}")
+                self.check(io, f"{self.prefix}-{number}-{n}")
         except Exception as e:
             self.wrong = self.wrong or f"upstream librados: {e if isinstance(e, Failure) else repr(e)}"
         finally:

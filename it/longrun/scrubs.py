@@ -6,26 +6,25 @@ from harness.checks import Failure
 
 def await_pg_num(cluster):
     """Waits until each pool has its final number of PGs, because a merging PG cannot be told to scrub."""
-    count, since = None, time.time()
+    progress, since = None, time.time()
     while time.time() - since < 60:  # PGs merge one at a time, so only a standstill is a failure.
         pools = cluster.json("osd", "dump")["pools"]
         left = sum(abs(p["pg_num"] - p["pg_num_target"]) for p in pools)
         if not left:
             return
-        if left != count:
-            count, since = left, time.time()
+        if (now := (left, [p["pg_placement_num"] for p in pools])) != progress:  # PGs move together before they merge.
+            progress, since = now, time.time()
         time.sleep(1)
     raise Failure(f"for 60 s, {left} PGs have been waiting for their split or merge")
 
 
-def deep_scrub(cluster):
-    """Returns the number of scrubbed PGs. An inconsistent PG is a Failure."""
+def deep_scrub(cluster, limit=180):
+    """Returns the number of scrubbed PGs. An inconsistent PG is a Failure, as is the end of `limit` seconds."""
     await_pg_num(cluster)
     stamps = {p["pgid"]: p["last_deep_scrub_stamp"] for p in cluster.json("pg", "dump", "pgs")["pg_stats"]}
-    for pg in stamps:
-        cluster.ceph("pg", "deep-scrub", pg)
+    cluster.ceph("osd", "pool", "deep-scrub", *cluster.ceph("osd", "pool", "ls").split())
     began = time.time()
-    while time.time() - began < 180:
+    while time.time() - began < limit:
         now = {p["pgid"]: p for p in cluster.json("pg", "dump", "pgs")["pg_stats"]}
         waiting = [pg for pg, stamp in stamps.items() if pg in now and now[pg]["last_deep_scrub_stamp"] == stamp]
         bad = [pg for pg, p in now.items() if "inconsistent" in p["state"]]
@@ -34,4 +33,4 @@ def deep_scrub(cluster):
         if not waiting:
             return len(stamps)
         time.sleep(1)
-    raise Failure(f"deep scrub of {len(waiting)} of {len(stamps)} PGs has not ended after 180 s")
+    raise Failure(f"deep scrub of {len(waiting)} of {len(stamps)} PGs has not ended after {limit} s")

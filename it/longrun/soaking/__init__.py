@@ -1,0 +1,1 @@
+"""The parts of it/longrun/soak. it/longrun/README.md lists them."""

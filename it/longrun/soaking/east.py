@@ -1,0 +1,77 @@
+"""The cluster that is full and gets the faults: its pools, its file system and its health."""
+from harness.checks import until
+from harness.ports import listens
+
+from . import balance
+from .deployment import S3_PORT, Deployment
+from .lab import PATIENCE
+from .threads import each
+
+REPLICATED = {"replicated": 16, "archive": 16, "ballast": 16, "images": 8, "files-meta": 16, "files-data": 16}
+ERASURE_CODED = {"coded": 8, "images-coded": 16}
+
+
+class East(Deployment):
+    """Three hosts. The first one has a daemon of each kind, the second another MDS, and the third another gateway."""
+
+    def __init__(self, directory, hosts):
+        super().__init__(directory, hosts, gateways=hosts[::2])
+        self.mds_hosts = hosts[:2]
+
+    def create_pools(self):
+        self.command("osd set-require-min-compat-client", version="luminous")
+        self.command("osd erasure-code-profile set", name="k2", profile=["k=2", "m=1", "crush-failure-domain=host"])
+        for pool, pgs in (REPLICATED | ERASURE_CODED).items():
+            if pool in REPLICATED:
+                self.command("osd pool create", pool=pool, pg_num=pgs)
+            else:
+                self.command("osd pool create", pool=pool, pg_num=pgs, pool_type="erasure", erasure_code_profile="k2")
+                self.command("osd pool set", pool=pool, var="allow_ec_overwrites", val="true")
+                self.command("osd pool set", pool=pool, var="min_size", val="2")
+            if not pool.startswith("files"):
+                self.command("osd pool application enable", pool=pool, app="rbd" if "images" in pool else "soak")
+        self.command("mgr module enable", module="prometheus")
+
+    def create_file_system(self):
+        each(lambda host: self.spirula("add-mds", host.name), self.mds_hosts)
+        self.command("fs new", fs_name="files", metadata="files-meta", data="files-data")
+
+    def active_mds(self):
+        """Returns the host and the gid of the active metadata server, or None. Each failover changes the gid."""
+        daemons = self.ask("fs get", fs_name="files")["mdsmap"]["info"].values()
+        return next(((d["name"], d["gid"]) for d in daemons if d["state"] == "up:active"), None)
+
+    def activate_mds(self, host):
+        if until("an MDS is active", self.active_mds, PATIENCE)[0] != host.name:
+            self.command("mds fail", role_or_gid="files:0")
+            self.await_health()
+
+    def leader(self):
+        return self.ask("quorum_status")["quorum_leader_name"]
+
+    def why_not_redundant(self):
+        """Describes what has not recovered yet. If the text is empty, the cluster can take another fault."""
+        status = self.ask("status")
+        found = [self.why_unclean()]
+        found += ["a monitor is down"] if len(status["quorum"]) < len(self.hosts) else []
+        found += [] if self.active_mds() and self.ask("fs dump")["standbys"] else ["an MDS is missing"]
+        found += [f"no gateway on {host.name}" for host in self.gateways if not listens(S3_PORT, host.address)]
+        for pool in self.ask("osd dump")["pools"]:
+            if not pool["pg_num"] == pool["pg_placement_num"] == pool["pg_num_target"]:
+                found.append(f"the PGs of {pool['pool_name']} are changing")
+        return ", ".join(filter(None, found))
+
+    def is_balanced(self):
+        return not (self.why_not_redundant() or balance.by_bytes(self))
+
+    def await_balance(self):
+        until("the cluster is clean and evenly filled", self.is_balanced, PATIENCE, 3, self.why_not_redundant)
+
+    def await_health(self):
+        def healthy():
+            return self.is_balanced() and self.ask("health")["status"] == "HEALTH_OK"
+
+        def explain():
+            return f"{self.command('health', detail='detail')} {self.why_not_redundant()}"
+
+        until("HEALTH_OK", healthy, PATIENCE, 3, explain)

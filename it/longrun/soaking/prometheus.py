@@ -1,0 +1,63 @@
+"""A Prometheus with the configuration of docs/operate/metrics.md, and Ceph's rules with waiting times of 10 s."""
+import json
+import os
+import re
+import urllib.request
+
+from harness.checks import until
+from harness.ports import free_port, listens
+from harness.processes import spawn
+
+from .deployment import GATEWAY_METRICS_PORT
+from .lab import PATIENCE
+
+RULES = "/etc/prometheus/ceph/ceph_default_alerts.yml"
+# Ceph has no rule for a gateway that is down.
+GATEWAY_RULE = "groups: [{name: rgw, rules: [{alert: GatewayDown, expr: 'up{instance=~\".*:rgw\"} == 0', for: 10s}]}]"
+CLUSTER_SERIES = r".*:mon\..*;ceph_(cluster|daemon|health|mgr|mon_metadata|mon_quorum|num|osd|pg|pool|rbd).*"
+
+
+def configuration(cluster):
+    job = {
+        "job_name": "ceph",
+        "honor_labels": True,
+        "http_sd_configs": [
+            {"url": f"http://{host.address}:9283/sd/prometheus/sd-config", "refresh_interval": "30s"}
+            for host in cluster.hosts
+        ],
+        "static_configs": [
+            {"targets": [f"{host.address}:{GATEWAY_METRICS_PORT}"], "labels": {"instance": f"{host.name}:rgw"}}
+            for host in cluster.gateways
+        ],
+        "metric_relabel_configs": [
+            dict(source_labels=["instance", "__name__"], regex=CLUSTER_SERIES, target_label="instance", replacement="")
+        ],
+    }
+    intervals = {"scrape_interval": "5s", "evaluation_interval": "5s"}
+    return json.dumps({"global": intervals, "rule_files": ["ceph.yml", "gateway.yml"], "scrape_configs": [job]})
+
+
+class Prometheus:
+    def __init__(self, cluster, directory):
+        os.mkdir(directory)
+        with open(RULES) as f:
+            rules = re.sub(r"(?m)^(\s*for:).*", r"\1 10s", f.read())
+        for name, text in (("ceph", rules), ("gateway", GATEWAY_RULE), ("prometheus", configuration(cluster))):
+            with open(f"{directory}/{name}.yml", "w") as f:
+                f.write(text)
+        self.port = free_port()
+        options = ["--config.file=prometheus.yml", "--storage.tsdb.path=data"]
+        options.append(f"--web.listen-address=127.0.0.1:{self.port}")
+        self.process = spawn(f"{directory}/log", "prometheus", *options, cwd=directory)
+
+    def firing(self):
+        until("Prometheus listens", lambda: listens(self.port), PATIENCE)
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with opener.open(f"http://127.0.0.1:{self.port}/api/v1/alerts", timeout=60) as answer:
+            return {a["labels"]["alertname"] for a in json.load(answer)["data"]["alerts"] if a["state"] == "firing"}
+
+    def await_firing(self, alerts):
+        until(f"{alerts} fire", lambda: alerts <= self.firing(), PATIENCE, explain=self.firing)
+
+    def await_silence(self, alerts):
+        until(f"{alerts} end", lambda: not alerts & self.firing(), PATIENCE, explain=self.firing)

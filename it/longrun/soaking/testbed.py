@@ -1,0 +1,59 @@
+"""The cluster east on three hosts, and the second S3 site, west, on a fourth one."""
+from harness.console import say
+
+from . import balance
+from .deployment import Deployment
+from .east import East
+from .lab import Lab
+from .threads import each
+from .wiretap import Wiretap
+from .zones import Zones
+
+ONE_COPY = {"osd_pool_default_size": 1, "osd_pool_default_min_size": 1}
+
+
+class Testbed:
+    def __init__(self, directory):
+        self.lab = Lab(f"{directory}/lab")
+        self.east = East(f"{directory}/east", self.lab.hosts[:3])
+        self.west = Deployment(f"{directory}/west", self.lab.hosts[3:], self.lab.hosts[3:], ONE_COPY)
+        self.clusters, self.zones, self.wiretap = [self.east, self.west], None, None
+
+    def create(self, package, cache, disk_mib):
+        self.lab.create(cache)
+        for host in 2 * self.east.hosts:
+            host.add_disk(disk_mib)
+        for host in self.lab.hosts:
+            host.start()
+        self.lab.enter()
+        each(lambda host: host.install(package), self.lab.hosts)
+        say("the package is installed")
+        each(Deployment.create_monitors, self.clusters)
+        say("the monitors run")
+        self.wiretap = Wiretap()
+        each(Deployment.create_osds, self.clusters)
+        say("the OSDs run")
+        self.connect()
+        each(lambda step: step(), [self.create_pools, self.create_zones])
+        self.east.await_balance()
+        balance.by_count(self.east)
+
+    def create_pools(self):
+        self.east.create_pools()
+        self.east.create_file_system()
+        say("the pools and the file system exist")
+
+    def create_zones(self):
+        each(lambda cluster: each(cluster.create_gateway, cluster.gateways), self.clusters)
+        self.zones.start()
+        say("the zones replicate")
+
+    def reuse(self):
+        self.lab.enter()
+        self.wiretap = Wiretap()
+        self.connect()
+
+    def connect(self):
+        for cluster in self.clusters:
+            cluster.connect()
+        self.zones = Zones(self.east, self.west)
