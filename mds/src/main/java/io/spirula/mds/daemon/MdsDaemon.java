@@ -129,8 +129,10 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
                 .withFrameMax(new MemoryLimits(env.heapBytes()).requestBytesPerKey());
         var server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), env.random());
         messenger = env.messengers().make(new EntityId(EntityType.MDS, -1), options, auth, server);
-        monitors = new MonClient(
-                MonClientSettings.of(env.config()), env.monitors(), reactor, env.random(), messenger, auth, this);
+        // The daemon must leave a silent monitor before the others replace it for its missing beacons.
+        MonClientSettings impatient = MonClientSettings.of(env.config())
+                .withPingTimeoutAtMost(env.settings().beaconGrace().dividedBy(2));
+        monitors = new MonClient(impatient, env.monitors(), reactor, env.random(), messenger, auth, this);
         log = new ClusterLogClient(
                 name, messenger::self, messenger::addrs, reactor, ClusterLogClient.BATCH_INTERVAL, monitors);
         services = new RankMonRequestSender(reactor, messenger, monitors, log);

@@ -7,6 +7,8 @@ import static io.spirula.common.config.ClientConf.MON_CLIENT_PING_TIMEOUT;
 
 import io.spirula.common.config.Config;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The timeouts and limits of a {@link MonClient}. Ceph: mon_client_*.
@@ -40,5 +42,12 @@ public record MonClientSettings(
                         10 * hunt.toMillis()),
                 config.get(MON_CLIENT_PING_INTERVAL),
                 config.get(MON_CLIENT_PING_TIMEOUT));
+    }
+
+    /** Returns these settings with a ping timeout of at most {@code limit}, and at least four pings in that time. */
+    public MonClientSettings withPingTimeoutAtMost(Duration limit) {
+        Duration interval = Collections.min(List.of(pingInterval, limit.dividedBy(4)));
+        Duration timeout = Collections.min(List.of(pingTimeout, limit));
+        return new MonClientSettings(hostname, parallelHunt, huntInterval, huntIntervalMax, interval, timeout);
     }
 }
