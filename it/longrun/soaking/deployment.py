@@ -17,6 +17,10 @@ SETTINGS = dict.fromkeys(MODES, "secure") | {
     # By default, the space of deleted S3 objects would return only after the run.
     "rgw_gc_obj_min_wait": 300,
     "rgw_gc_processor_period": 60,
+    # All hosts share the processors, so any recovery slows the clients, and would by default stay at its lowest rate.
+    "osd_recovery_client_delay": 1,
+    "osd_recovery_pause_ratio": 0,
+    "osd_max_backfills": 4,
 }
 # The clients prefer the unencrypted mode, so the daemons have to refuse it.
 CLIENT_CONF = """

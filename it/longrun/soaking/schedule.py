@@ -7,10 +7,11 @@ the time, an MDS is made the active one before it is hit. Afterwards the first h
 import collections
 import time
 
-from harness.checks import expect
+from harness.checks import expect, until
 from harness.console import say
 
 from .faults import WHOLE_HOST
+from .lab import PATIENCE
 
 
 def title(fault, host):
@@ -37,8 +38,8 @@ class Schedule:
             if time.monotonic() >= self.end:
                 return f"{(time.monotonic() - self.began) / 60:.1f} minutes"
             if not report.guard(f"{title(fault, host)} at {time.strftime('%H:%M:%S')}", self.inject, fault, host):
-                report.guard("the recovery from that failure", self.cluster.await_health)
-                expect(not (why := self.cluster.why_not_redundant()), f"the faults end early: {why}")
+                why = self.cluster.why_not_redundant
+                until("the cluster can take another fault", lambda: not why(), 2 * PATIENCE, 3, why)
 
     def inject(self, fault, host):
         if time.monotonic() >= self.third:

@@ -44,7 +44,7 @@ class User:
     open_other: Callable
     aged_bytes: float
     largest: int = 5_000_000
-    pause: float = 0.2
+    pause: float = 0.3
     patches: bool = True
     snapshots_by: str | None = "own"
 
