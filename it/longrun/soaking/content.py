@@ -1,4 +1,5 @@
 """Computes data from recipes. A recipe lists an item's writes, each as (seed, offset, length); None is no item."""
+import functools
 import random
 
 
@@ -11,8 +12,11 @@ def size(recipe):
 
 
 def build(recipe):
-    if recipe is None:
-        return None
+    return None if recipe is None else apply_writes(tuple(map(tuple, recipe)))
+
+
+@functools.lru_cache(maxsize=32)  # Most items are the same in all snapshots.
+def apply_writes(recipe):
     data = bytearray(size(recipe))
     for seed, offset, length in recipe:
         data[offset : offset + length] = generate(seed, length)

@@ -71,14 +71,14 @@ class Dataset:
 
     def verify(self, store):
         """Compares all items, in the current state and in each snapshot. Removed items must be absent."""
-        problems, count, length = [], 0, 0
+        problems, reads, count, length = [], [], 0, 0
         for snapshot in (None, *self.snapshots):
             state, listed = self.state(snapshot), store.items(snapshot)
             if listed is not None and sorted(listed) != sorted(state):
                 problems.append(f"the listing of {snapshot or self.name} differs in {sorted({*listed} ^ {*state})[:9]}")
-            items = range(self.next_item) if listed is None else sorted(state)
-            problems += filter(None, (self.problem(store, item, snapshot) for item in items))
+            reads += [(item, snapshot) for item in (range(self.next_item) if listed is None else state)]
             count, length = count + len(state), length + sum(map(content.size, state.values()))
+        problems += filter(None, (self.problem(store, *read) for read in sorted(reads, key=lambda read: read[0])))
         expect(not problems, f"{len(problems)} differences: {'; '.join(problems[:5])}")
         once = sum(item >= HOT_ITEMS and item % 2 == 0 for item in self.recipes)
         return f"{count} items and {length >> 20} MiB, with {len(self.snapshots)} snapshots; {once} were written once"

@@ -25,7 +25,9 @@ class Report:
 
     def check_all(self, functions):
         """Runs the checks of a dictionary at the same time."""
-        self.rows.extend(each(lambda check: outcome(*check), functions.items()))
+        first = len(self.rows)
+        each(lambda check: self.check(*check), functions.items())
+        self.rows[first:] = sorted(self.rows[first:])
 
     def guard(self, name, function, *arguments):
         """Runs a step that gets a row only if it fails. Returns whether it has passed."""
