@@ -1,6 +1,5 @@
 """The faults. Each one lasts until its alerts fire, and must end with HEALTH_OK."""
 import contextlib
-import re
 import signal
 import time
 
@@ -13,7 +12,7 @@ from scrubs import await_pg_num
 from .lab import PATIENCE
 
 HOST_ALERTS = {"CephOSDHostDown", "CephMonDownQuorumAtRisk"}
-# Each fault's alerts, and a pattern for the units of its host whose processes may end. A replaced MDS ends by itself.
+# Each fault's alerts, and the prefix of the units of its host whose processes may end.
 FAULTS = {
     "restart": (set(), "ceph"),
     "host": (HOST_ALERTS, "ceph"),
@@ -21,8 +20,8 @@ FAULTS = {
     "monitor": ({"CephMonDownQuorumAtRisk"}, "ceph-mon"),
     "mds": ({"CephFilesystemInsufficientStandby"}, "ceph-mds"),
     "gateway": ({"GatewayDown"}, "ceph-radosgw"),
-    "pause": (HOST_ALERTS, "ceph-mds"),
-    "cut": (HOST_ALERTS, "ceph-mds"),
+    "pause": (HOST_ALERTS, None),
+    "cut": (HOST_ALERTS, None),
     "pg_num": (set(), None),
 }
 SILENT_HOST = {"host", "pause", "cut"}
@@ -45,7 +44,7 @@ class Faults:
         """Returns the seconds from the end of the fault to HEALTH_OK."""
         alerts, victims = FAULTS[fault]
         self.prometheus.await_silence(alerts)
-        with self.ending([host] if host else [], victims):
+        with self.ending([host] if victims else [], victims):
             with self.zones.disturbed([host] if fault in {"gateway", *WHOLE_HOST} else [], fault in SILENT_HOST):
                 began = time.monotonic()
                 with getattr(self, fault)(host):
@@ -57,13 +56,13 @@ class Faults:
                 return time.monotonic() - began
 
     @contextlib.contextmanager
-    def ending(self, hosts, units):
+    def ending(self, hosts, prefix):
         """Returns a context in which some processes may end. systemd would hide the end of any other one."""
         self.note_ended()
         try:
             yield
         finally:
-            self.note_ended(lambda name, unit: name in [host.name for host in hosts] and re.match(units, unit))
+            self.note_ended(lambda name, unit: name in [host.name for host in hosts] and unit.startswith(prefix))
 
     def note_ended(self, is_planned=lambda host, unit: False):
         before, self.processes = self.processes, self.lab.processes()
@@ -76,10 +75,6 @@ class Faults:
         self.note_ended()
         expect(not self.unplanned, f"ended without a fault: {', '.join(self.unplanned)}")
         return f"none of {len(self.processes)} ended without a fault"
-
-    def activate_mds(self, host):
-        with self.ending([other for other in self.cluster.mds_hosts if other != host], "ceph-mds"):
-            self.cluster.activate_mds(host)
 
     def upgrade(self, package):
         hosts, version = self.cluster.hosts, run("dpkg-deb", "--field", package, "Version").strip()

@@ -43,9 +43,9 @@ class Schedule:
 
     def inject(self, fault, host):
         if time.monotonic() >= self.third:
-            self.faults.activate_mds(self.first)
+            self.cluster.activate_mds(self.first)
         elif host in self.cluster.mds_hosts and fault in {"mds", *WHOLE_HOST}:
-            self.faults.activate_mds(host)
+            self.cluster.activate_mds(host)
         say(title(fault, host))
         is_late = time.monotonic() >= self.half
         self.recoveries[fault, host].append(seconds := self.faults.inject(fault, host))
