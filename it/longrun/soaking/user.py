@@ -3,7 +3,7 @@ import dataclasses
 import time
 from collections.abc import Callable
 
-from harness.checks import expect
+from harness.checks import Failure, expect
 from harness.console import say
 
 from .dataset import HOT_ITEMS, Dataset
@@ -123,7 +123,13 @@ class User:
         elif kind < 0.6 and data.snapshots:
             data.check(getattr(self, self.snapshots_by), rng.randrange(data.next_item), rng.choice([*data.snapshots]))
         else:
-            data.check(rng.choice([self.own, self.other]), hot if kind < 0.95 else rng.randrange(data.next_item))
+            self.read(rng.choice(["own", "other"]), hot if kind < 0.95 else rng.randrange(data.next_item))
+
+    def read(self, client, item):
+        """Checks an item. After a wrong read, both clients read again, which tells a stale cache from a lost write."""
+        if problem := self.data.problem(getattr(self, client), item, None):
+            again = {c: self.data.problem(getattr(self, c), item, None) or "correct" for c in ("own", "other")}
+            raise Failure(f"the {client} client: {problem}; read again: {again}; writes: {self.data.recipes.get(item)}")
 
     def renew_snapshot(self, store):
         self.data.create_snapshot(store)
