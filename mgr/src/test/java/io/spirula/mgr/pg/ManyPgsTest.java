@@ -11,10 +11,12 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.Racks;
 import io.spirula.common.message.osd.PgStatsReport;
+import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.PgId;
+import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushMap;
 import io.spirula.mgr.progress.ProgressTracker;
@@ -97,6 +99,17 @@ class ManyPgsTest {
         assertThat(filter.select(all, map, 400_000_000)).hasSize(2);
         filter.reset();
         assertThat(filter.select(all, map, 400_000_001)).hasSize(2);
+    }
+
+    @Test
+    void anOsdReportsAtOnceThatADegradedPgHasFewerCompleteCopies() {
+        var filter = new StatsReportFilter();
+        List<PgShard> complete = List.of(new PgShard(0, ShardPgId.NO_SHARD), new PgShard(1, ShardPgId.NO_SHARD));
+        PgStats before = stats(PgState.ACTIVE | PgState.DEGRADED, 0, 1, 2).with(b -> b.availNoMissing = complete);
+        PgStats after = before.with(b -> b.availNoMissing = complete.subList(0, 1));
+        filter.select(Map.of(PG, before), map, 0);
+
+        assertThat(filter.select(Map.of(PG, after), map, 1)).containsEntry(PG, after);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.spirula.common.control;
 
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.PgId;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits what one OSD reports, so that a single manager keeps up with a large cluster. Every new OSD map makes all OSDs
- * report. A report always has the PGs whose state or mapping has changed, and the others if a full report is due.
+ * report. A report always has the PGs whose state, mapping or complete copies have changed, on which {@code osd
+ * ok-to-stop} relies, and the others if a full report is due.
  */
 public final class StatsReportFilter {
     /** The number of heartbeat peers whose ping times are reported. An OSD of a large cluster has hundreds of peers. */
@@ -25,7 +28,7 @@ public final class StatsReportFilter {
     private static final int OSDS_PER_STEP = 100;
     private static final Duration INTERVAL_STEP = Duration.ofMillis(200);
 
-    private record Reported(long state, PgStats.UpActingMapping mapping) {}
+    private record Reported(long state, PgStats.UpActingMapping mapping, List<PgShard> complete) {}
 
     private @Nullable Map<PgId, Reported> reported;
     private long fullNanos;
@@ -44,7 +47,7 @@ public final class StatsReportFilter {
     public @Nullable Map<PgId, PgStats> select(Map<PgId, PgStats> all, OsdMap map, long nowNanos) {
         Map<PgId, Reported> before = reported;
         Map<PgId, Reported> now = new HashMap<>();
-        all.forEach((pg, stats) -> now.put(pg, new Reported(stats.state(), stats.mapping())));
+        all.forEach((pg, stats) -> now.put(pg, new Reported(stats.state(), stats.mapping(), stats.availNoMissing())));
         reported = now;
         if (before == null || nowNanos - fullNanos >= fullInterval(map).toNanos()) {
             fullNanos = nowNanos;
