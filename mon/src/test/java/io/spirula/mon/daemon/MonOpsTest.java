@@ -9,9 +9,11 @@ import io.spirula.common.message.mon.LogAck;
 import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.mon.MonCommand;
 import io.spirula.common.message.osd.OsdAlive;
+import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.Monitor;
 import io.spirula.mon.store.StoreTransaction;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,10 +53,13 @@ class MonOpsTest {
         for (int i = 0; i < 100_000; i++) {
             ((Monitor) mon.monitor).log(noEntries, ack -> {});
         }
+        mon.monitor.dispatch(osd, new OsdFull(1, 1, 0));
         mon.monitor.dispatch(osd, new OsdAlive(1, 1));
         mon.monitor.dispatch(mon.admin, noEntries);
         mon.reactor.settle();
         assertThat(mon.admin.sent(LogAck.class)).isEmpty();
+        assertThat(ask("ops")).as("an up_thru request waits for the tick").contains("osd_alive", "\"num_ops\":2");
+        mon.pass(Duration.ofSeconds(6));
         assertThat(ask("ops")).as("only this command").contains("\"num_ops\":1");
     }
 
