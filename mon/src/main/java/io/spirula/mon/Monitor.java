@@ -297,6 +297,8 @@ public final class Monitor implements Dispatcher {
         op.mark("mon:_ms_dispatch");
         switch (message) {
             case MonGetVersion m -> whenReadable(op, () -> version(session, m));
+            case MonGetOsdMap m ->
+                whenReadable(op, () -> commands.queue().runFor(session.name(), () -> sendOsdMaps(session, m)));
             case Command m ->
                 tell(session, m, o -> {
                     ops.finished(op);
@@ -338,7 +340,6 @@ public final class Monitor implements Dispatcher {
             case MonSubscribe m -> subscriptions.subscribe(session, m);
             case MonGetMap m ->
                 session.send(new MonMapMessage(services.monmap().map().encoded()));
-            case MonGetOsdMap m -> sendOsdMaps(session, m);
             case MonGetPurgedSnaps m -> sendPurgedSnaps(session, m);
             case Auth m -> renew(session, m);
             case GetConfig m -> services.options().send(session);

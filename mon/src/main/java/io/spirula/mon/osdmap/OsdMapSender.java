@@ -135,6 +135,7 @@ public final class OsdMapSender {
 
     /**
      * Answers an OSD's request with the maps from epoch {@code first} on, except those that its subscription delivers.
+     * An OSD that reads slowly gets only the first ones, and subscribes to the rest.
      */
     public void sendIncrements(MonSession session, int first) {
         if (unserved(session) != null) {
@@ -142,7 +143,7 @@ public final class OsdMapSender {
             return;
         }
         for (Batch batch = batch(Math.max(first, session.osdEpoch() + 1));
-                batch != null;
+                batch != null && session.connection().undeliveredBytes() < UNDELIVERED_BYTES_MAX;
                 batch = batch(batch.last + 1)) {
             session.send(batch.message);
         }

@@ -40,7 +40,9 @@ public final class OsdMessageHandler {
     private final OsdFailureHandler failures;
 
     /** Each OSD's last up_thru request that found the queue full. OSDs do not repeat these, and their PGs wait. */
-    private final Map<Integer, Runnable> overflow = new TreeMap<>();
+    private final Map<Integer, DeferredRequest> overflow = new TreeMap<>();
+
+    private record DeferredRequest(MonSession session, Runnable work) {}
 
     public OsdMessageHandler(
             OsdmapService osdmap, PaxosProposalQueue proposals, LogService log, Clock clock, Config config) {
@@ -61,7 +63,7 @@ public final class OsdMessageHandler {
      * be called while Paxos is writeable.
      */
     public void tick() {
-        overflow.values().forEach(Runnable::run);
+        overflow.values().forEach(request -> request.work.run());
         overflow.clear();
         failures.tick();
     }
@@ -88,7 +90,10 @@ public final class OsdMessageHandler {
         };
         if (!proposals.whenWriteable(request)) {
             if (message instanceof OsdAlive) {
-                overflow.put(osd, request);
+                DeferredRequest replaced = overflow.put(osd, new DeferredRequest(session, request));
+                if (replaced != null) {
+                    replaced.session.finished();
+                }
             } else {
                 session.finished();
             }

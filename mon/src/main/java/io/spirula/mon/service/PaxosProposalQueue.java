@@ -23,6 +23,14 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
 
     private static final Duration MIN_WAIT = Duration.ofMillis(50);
 
+    /**
+     * The time after which waiting reads pause, so that the lease is renewed. A key is charged only after its reads
+     * have run, so dozens of them may wait, and each may rebuild an old OSD map of a large cluster.
+     */
+    private static final Duration READS_TURN = Duration.ofMillis(100);
+
+    private static final Duration READS_PAUSE = Duration.ofMillis(10);
+
     private final PaxosDriver paxos;
     private final Reactor reactor;
     private final List<PaxosService> services;
@@ -33,6 +41,7 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
     private StoreTransaction unversionedChanges = new StoreTransaction();
     private boolean scheduled;
     private boolean delayed;
+    private boolean readsPaused;
     private boolean batching;
     private long batchDeadlineNanos;
     private long committedNanos;
@@ -96,11 +105,23 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
 
     @Override
     public void readable() {
-        while (paxos.isReadable() && !waitingForReadable.isEmpty()) {
-            waitingForReadable.remove().run();
-        }
+        runWaitingReads();
         if (leading && paxos.isWriteable() && !draining) {
             writeable();
+        }
+    }
+
+    private void runWaitingReads() {
+        long startNanos = reactor.clock().nanoTime();
+        while (!readsPaused && paxos.isReadable() && !waitingForReadable.isEmpty()) {
+            waitingForReadable.remove().run();
+            if (reactor.clock().nanoTime() - startNanos > READS_TURN.toNanos()) {
+                readsPaused = true;
+                reactor.schedule(READS_PAUSE, () -> {
+                    readsPaused = false;
+                    runWaitingReads();
+                });
+            }
         }
     }
 

@@ -3,34 +3,46 @@ package io.spirula.mon.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.ManualReactor;
 import io.spirula.common.message.mgr.MgrCommand;
 import io.spirula.common.message.mgr.MgrCommandReply;
 import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.mon.MonCommandAck;
+import io.spirula.common.message.mon.MonGetOsdMap;
 import io.spirula.common.message.mon.MonGetVersion;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.message.mon.OsdMapMessage;
 import io.spirula.common.message.mon.PoolOp;
 import io.spirula.common.message.mon.PoolOpReply;
+import io.spirula.common.message.osd.OsdAlive;
+import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
+import io.spirula.mon.osdmap.OsdMessageHandler;
+import io.spirula.mon.paxos.PaxosDriver;
+import io.spirula.mon.service.PaxosProposalQueue;
+import io.spirula.mon.session.ForwardedConnection;
+import io.spirula.mon.session.MonSession;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -435,6 +447,74 @@ class TenantsTest {
         assertThat(ids.subList(0, 200)).allMatch(id -> remove(a, id, "") == 0);
         assertThat(remove(a, ids.getLast(), "")).isEqualTo(-Errno.EAGAIN);
         assertThat(remove(b, create(b, ""), "")).isZero();
+    }
+
+    @Test
+    void slowReadsThatHaveWaitedForALeaseDoNotRunInOneTurn() {
+        PaxosDriver paxos = mon.daemon.paxos();
+        var time = new ManualReactor();
+        var queue = new PaxosProposalQueue(paxos, time, List.of());
+        List<Integer> reads = IntStream.range(0, 32).boxed().toList();
+        List<Integer> answered = new ArrayList<>();
+        paxos.restart();
+        reads.forEach(read -> queue.whenReadable(() -> {
+            time.pass(Duration.ofMillis(300));
+            answered.add(read);
+        }));
+        paxos.lead(100, 0, new TreeSet<>(List.of(0)), 1);
+        mon.reactor.settle();
+
+        queue.readable();
+        queue.readable();
+        assertThat(answered).containsExactly(0);
+
+        time.pass(Duration.ofSeconds(11));
+        assertThat(answered).isEqualTo(reads);
+    }
+
+    @Test
+    void aRequestForOldMapsTakesItsTurnAmongTheReadsAfterAnElection() {
+        FakeConnection a = tenant("a", "allow r");
+        mon.daemon.paxos().restart();
+        mon.monitor.dispatch(a, new MonGetOsdMap(0, 1, 1, 0, 0));
+        assertThat(a.sent(OsdMapMessage.class)).isEmpty();
+
+        mon.daemon.paxos().lead(100, 0, new TreeSet<>(List.of(0)), 1);
+        mon.reactor.settle();
+        assertThat(a.last(OsdMapMessage.class).fulls()).containsOnlyKeys(1);
+    }
+
+    @Test
+    void anOsdThatDoesNotReadGetsNoMoreMapsForItsRequests() {
+        FakeConnection osd = mon.bootOsd(0);
+        osd.sent.clear();
+        osd.undeliveredBytesOfAMessage = 1 << 30;
+        for (int i = 0; i < 3; i++) {
+            mon.monitor.dispatch(osd, new OsdFull(1, 1, 0));
+            mon.reactor.settle();
+        }
+
+        assertThat(osd.sent(OsdMapMessage.class)).hasSize(1);
+        assertThat(osd.last(OsdMapMessage.class).incrementals().values())
+                .isNotEmpty()
+                .noneMatch(Bytes::isEmpty);
+    }
+
+    @Test
+    void anUpThruRequestThatANewerOneReplacesInTheOverflowIsFinished() {
+        var refusing = new PaxosProposalQueue(mon.daemon.paxos(), mon.reactor, List.of());
+        var handler = new OsdMessageHandler(
+                mon.daemon.osdmap(), refusing, mon.daemon.log(), mon.reactor.clock(), mon.managerConfig());
+        FakeConnection osd = mon.bootOsd(0);
+        AuthenticatedPeer peer = Objects.requireNonNull(osd.authenticated());
+        List<Integer> finished = new ArrayList<>();
+        for (int want : List.of(1, 2)) {
+            var routed = new ForwardedConnection(
+                    peer, osd.peerId(), osd.peerAddrs(), osd.socketAddr(), 0, _ -> finished.add(want));
+            handler.dispatch(new MonSession(routed, peer, MonCaps.ALL), new OsdAlive(want, want), () -> {});
+        }
+
+        assertThat(finished).containsExactly(1);
     }
 
     @Test
