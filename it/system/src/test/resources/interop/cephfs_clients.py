@@ -3,6 +3,7 @@ import ctypes
 import errno
 import json
 import os
+import random
 import sys
 import threading
 import time
@@ -132,6 +133,37 @@ def coherence():
     waiter.join()
     a.close(one)
     b.close(two)
+
+
+def shared_file(seed=1, steps=400):
+    """Three clients open, close, change and read one file in turns. Each read must show all earlier changes."""
+    rng, path, expected, opened = random.Random(seed), f"/shared{seed}", bytearray(b"0" * 100_000), {}
+    clients = [a, b, mount()]
+    put(a, path, bytes(expected))
+    for step in range(steps):
+        who, kind = rng.choices(range(3), [6, 3, 1])[0], rng.random()
+        fs = clients[who]
+        if who not in opened:
+            writes = rng.random() < (0.8 if who == 0 else 0.15)
+            opened[who] = fs.open(path, os.O_RDWR if writes else os.O_RDONLY), writes
+        fd, writes = opened[who]
+        if writes and kind < 0.03:
+            del expected[rng.randint(1, len(expected)):]
+            fs.ftruncate(fd, len(expected))
+        elif writes and kind < 0.4:
+            offset, written = rng.randint(0, len(expected)), rng.randbytes(rng.randint(1, 9000))
+            expected[offset:offset + len(written)] = written
+            fs.write(fd, written, offset)
+        elif kind < 0.7:
+            assert fs.read(fd, 0, 4 << 20) == expected, f"client {who} reads old data in step {step}"
+        elif kind < 0.8:
+            assert fs.stat(path).st_size == len(expected), f"client {who} sees an old size in step {step}"
+        else:
+            fs.close(opened.pop(who)[0])
+    for who, (fd, _) in opened.items():
+        clients[who].close(fd)
+    clients[2].shutdown()
+    a.unlink(path)
 
 
 def purging():
@@ -700,7 +732,7 @@ data, metadata = cluster.open_ioctx(described["data_pools"][0]), cluster.open_io
 command("config set", who="mds", name="mds_bal_interval", value="0")  # The next daemon of a rank reads it.
 a, b = mount(), mount()
 ALL = [lost_inode, namespace, listing, coherence, purging, holes, layouts, inherited_layouts, change_attributes, quotas,
-       replaced_links, future_times, snapshot_times, reserved_attributes, reclaim,
+       shared_file, replaced_links, future_times, snapshot_times, reserved_attributes, reclaim,
        snapshots, snap_realms, diffs, security, inline_data, events, eviction, refused_sessions, late_release, fencing,
        damage, replay, failover, ranks]
 for check in [globals()[name] for name in sys.argv[2:]] or ALL:

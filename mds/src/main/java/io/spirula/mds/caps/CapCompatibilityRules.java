@@ -28,6 +28,14 @@ public final class CapCompatibilityRules {
         return others;
     }
 
+    /**
+     * Returns whether a client with these bits would read its own old data. Without Fb, libcephfs writes to the OSDs
+     * and leaves its cache as it is. Ceph's file lock has no state with Fc and Fw but without Fb.
+     */
+    static boolean writesPastCache(int bits) {
+        return (bits & (FILE_CACHE | FILE_WRITE | FILE_BUFFER)) == (FILE_CACHE | FILE_WRITE);
+    }
+
     /** Returns the cap bits that a client wants for an open file. Ceph: ceph_caps_for_mode. */
     public static int wantedFor(RequestArgs.Open open) {
         int writer = FILE_EXCL | FILE_WRITE | FILE_BUFFER | AUTH_SHARED | AUTH_EXCL | XATTR_SHARED | XATTR_EXCL;

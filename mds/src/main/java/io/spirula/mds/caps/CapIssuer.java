@@ -214,7 +214,7 @@ public final class CapIssuer {
             // A reply has no epoch barrier. The bits for the OSDs then follow in a message of their own.
             int fenced = cap.session.epochBarrier() < epochBarrier ? FILE_READ | FILE_WRITE | FILE_BUFFER : 0;
             var holders = new InodeCapSummary(cap.inode);
-            bits |= (offered | holders.due(cap)) & ~forbidden(cap, holders) & ~unavailable(cap, holders) & ~fenced;
+            bits |= grantable(cap, (offered | holders.due(cap)) & ~fenced, holders);
         }
         if ((bits & FILE_WRITE) != 0) {
             ranges.extend(cap, cap.wantedMaxSize());
@@ -317,7 +317,7 @@ public final class CapIssuer {
         if ((due & ~cap.issued()) == 0 || cap.isRevoking() || !cap.session.isOpen()) {
             return;
         }
-        int added = due & ~cap.issued() & ~forbidden(cap, holders) & ~unavailable(cap, holders);
+        int added = grantable(cap, due, holders);
         if ((added & FILE_WRITE) != 0) {
             if (ranges.mustWait(cap.inode)) {
                 settleAfterJournal(cap.inode.ino);
@@ -331,6 +331,15 @@ public final class CapIssuer {
         if (added != 0) {
             issueAndSend(cap, cap.issued() | added);
         }
+    }
+
+    /** Returns those of some cap bits that a client lacks and can get now. */
+    private int grantable(Cap cap, int bits, InodeCapSummary holders) {
+        int added = bits & ~cap.issued() & ~forbidden(cap, holders) & ~unavailable(cap, holders);
+        if (CapCompatibilityRules.writesPastCache(cap.issued() | added)) {
+            added &= ~((added & FILE_CACHE) != 0 ? FILE_CACHE : FILE_WRITE); // The bit follows together with Fb.
+        }
+        return added;
     }
 
     private void settleAfterJournal(long ino) {
@@ -447,7 +456,12 @@ public final class CapIssuer {
         bits |= holders.sharesInlineData ? DATA_ACCESS : 0;
         bits |= CapCompatibilityRules.conflicts(holders.dueToOthers(cap));
         bits |= quiesceLocks.of(cap.inode).isEmpty() && !isStopping ? 0 : ANY_WRITE;
-        return bits | holders.forbiddenByRequests(cap);
+        bits |= holders.forbiddenByRequests(cap);
+        int kept = cap.issued() & ~bits;
+        int eventual = kept | holders.due(cap) & ~bits;
+        return CapCompatibilityRules.writesPastCache(kept) || CapCompatibilityRules.writesPastCache(eventual)
+                ? bits | FILE_CACHE
+                : bits;
     }
 
     /**

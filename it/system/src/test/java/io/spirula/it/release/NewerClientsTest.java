@@ -52,6 +52,7 @@ class NewerClientsTest {
                                     conf,
                                     "namespace",
                                     "coherence",
+                                    "shared_file",
                                     "snapshot_times",
                                     "snapshots")
                             .ok()
