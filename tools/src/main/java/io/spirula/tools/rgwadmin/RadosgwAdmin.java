@@ -185,7 +185,7 @@ public final class RadosgwAdmin {
             words.add("--infile=" + Path.of(given.text("infile")).toAbsolutePath());
         }
         for (Setting<?> option : OPTIONS_OF_COMMANDS) {
-            words.add("--" + option.name() + "=" + common.config().get(option));
+            words.add("--" + option.name() + "=" + common.config().value(option.option()));
         }
         words.add("--conf=/dev/null");
         try {
