@@ -11,7 +11,7 @@ import java.time.Duration;
 final class MeteredReactor implements Reactor {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** What a daemon has used. A turn is one task, and its length is its CPU time. */
+    /** The resources that a daemon has used. A turn is one task, and its length is its CPU time. */
     static final class Cost {
         long cpuNanos;
         long longestTurnNanos;

@@ -180,7 +180,7 @@ final class StubCluster {
         return time.clock().now();
     }
 
-    /** Lets a second pass, over which the OSDs' ticks are spread. */
+    /** Advances the simulated time by a second, over which the OSDs' ticks are spread. */
     void second() {
         for (int tenth = 0; tenth < 10; tenth++) {
             for (StubOsd osd : osds) {
@@ -232,7 +232,7 @@ final class StubCluster {
         awaitPeering();
     }
 
-    /** Lets all backfills end, spread over some seconds. */
+    /** Completes all backfills, spread over some seconds. */
     void backfill(int seconds) {
         for (int left = seconds; left > 0; left--) {
             placement.backfill(left);

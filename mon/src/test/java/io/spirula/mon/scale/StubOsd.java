@@ -62,7 +62,7 @@ final class StubOsd {
     /** The PGs whose primary this OSD is. */
     final List<StubPg> led = new ArrayList<>();
 
-    /** Those of {@link #led} that peer or have unreported changes. */
+    /** The PGs in {@link #led} that peer or have unreported changes. */
     final List<StubPg> busy = new ArrayList<>();
 
     final BitSet peers = new BitSet();
