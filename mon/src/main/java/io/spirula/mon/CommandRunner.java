@@ -249,7 +249,7 @@ public final class CommandRunner {
                 : () -> execute(command, call, answer);
         Runnable charged = () -> queue.runFor(key, work);
         Runnable start = () -> {
-            if (!(spec.isWrite() ? proposals.whenWriteable(charged) : proposals.whenReadable(charged))) {
+            if (!(spec.isWrite() ? proposals.whenWriteable(charged) : proposals.whenReadable(key, charged))) {
                 reply.accept(BUSY);
             }
         };

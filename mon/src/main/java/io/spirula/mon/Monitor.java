@@ -296,9 +296,9 @@ public final class Monitor implements Dispatcher {
     private void serve(MonSession session, Message message, MonOpTracker.Op op) {
         op.mark("mon:_ms_dispatch");
         switch (message) {
-            case MonGetVersion m -> whenReadable(op, () -> version(session, m));
+            case MonGetVersion m -> whenReadable(session, op, () -> version(session, m));
             case MonGetOsdMap m ->
-                whenReadable(op, () -> commands.queue().runFor(session.name(), () -> sendOsdMaps(session, m)));
+                whenReadable(session, op, () -> commands.queue().runFor(session.name(), () -> sendOsdMaps(session, m)));
             case Command m ->
                 tell(session, m, o -> {
                     ops.finished(op);
@@ -321,8 +321,8 @@ public final class Monitor implements Dispatcher {
         }
     }
 
-    private void whenReadable(MonOpTracker.Op op, Runnable work) {
-        boolean queued = proposals.whenReadable(() -> {
+    private void whenReadable(MonSession session, MonOpTracker.Op op, Runnable work) {
+        boolean queued = proposals.whenReadable(session.name(), () -> {
             work.run();
             ops.finished(op);
         });

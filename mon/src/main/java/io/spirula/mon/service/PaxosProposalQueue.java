@@ -3,6 +3,7 @@ package io.spirula.mon.service;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.types.EntityName;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
@@ -31,13 +32,15 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
 
     private static final Duration READS_PAUSE = Duration.ofMillis(10);
 
+    private record WaitingRead(EntityName key, Runnable request) {}
+
     private final PaxosDriver paxos;
     private final Reactor reactor;
     private final List<PaxosService> services;
     private final ArrayDeque<Runnable> waitingForWriteable = new ArrayDeque<>();
     private List<Runnable> waitingForCommit = new ArrayList<>();
     private List<Runnable> inFlight = new ArrayList<>();
-    private final ArrayDeque<Runnable> waitingForReadable = new ArrayDeque<>();
+    private final ArrayDeque<WaitingRead> waitingForReadable = new ArrayDeque<>();
     private StoreTransaction unversionedChanges = new StoreTransaction();
     private boolean scheduled;
     private boolean delayed;
@@ -94,13 +97,15 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
     /**
      * Runs a request that only reads as soon as the committed data is known to be current. Returns false, and drops the
      * request, if too many are waiting.
+     *
+     * @param key the sender, whose reads run in their order
      */
-    public boolean whenReadable(Runnable request) {
+    public boolean whenReadable(EntityName key, Runnable request) {
         if (paxos.isReadable() && waitingForReadable.isEmpty()) {
             request.run();
             return true;
         }
-        return waitingForReadable.size() < MAX_WAITING && waitingForReadable.add(request);
+        return waitingForReadable.size() < MAX_WAITING && waitingForReadable.add(new WaitingRead(key, request));
     }
 
     @Override
@@ -114,8 +119,10 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
     private void runWaitingReads() {
         long startNanos = reactor.clock().nanoTime();
         while (!readsPaused && paxos.isReadable() && !waitingForReadable.isEmpty()) {
-            waitingForReadable.remove().run();
+            WaitingRead read = waitingForReadable.remove();
+            read.request.run();
             if (reactor.clock().nanoTime() - startNanos > READS_TURN.toNanos()) {
+                moveReadsToEnd(read.key);
                 readsPaused = true;
                 reactor.schedule(READS_PAUSE, () -> {
                     readsPaused = false;
@@ -123,6 +130,14 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
                 });
             }
         }
+    }
+
+    /** Puts the reads of the key that has used up a turn behind those of all other keys. */
+    private void moveReadsToEnd(EntityName key) {
+        List<WaitingRead> own =
+                waitingForReadable.stream().filter(read -> read.key.equals(key)).toList();
+        waitingForReadable.removeIf(read -> read.key.equals(key));
+        waitingForReadable.addAll(own);
     }
 
     /**

@@ -450,14 +450,14 @@ class TenantsTest {
     }
 
     @Test
-    void slowReadsThatHaveWaitedForALeaseDoNotRunInOneTurn() {
+    void slowReadsThatHaveWaitedForALeaseLeaveTurnsForTheLeaseAndForOtherKeys() {
         PaxosDriver paxos = mon.daemon.paxos();
         var time = new ManualReactor();
         var queue = new PaxosProposalQueue(paxos, time, List.of());
         List<Integer> reads = IntStream.range(0, 32).boxed().toList();
         List<Integer> answered = new ArrayList<>();
         paxos.restart();
-        reads.forEach(read -> queue.whenReadable(() -> {
+        reads.forEach(read -> queue.whenReadable(EntityName.parse("client.a"), () -> {
             time.pass(Duration.ofMillis(300));
             answered.add(read);
         }));
@@ -468,8 +468,11 @@ class TenantsTest {
         queue.readable();
         assertThat(answered).containsExactly(0);
 
+        List<Integer> answeredBeforeOther = new ArrayList<>();
+        queue.whenReadable(EntityName.parse("client.b"), () -> answeredBeforeOther.addAll(answered));
         time.pass(Duration.ofSeconds(11));
         assertThat(answered).isEqualTo(reads);
+        assertThat(answeredBeforeOther).containsExactly(0, 1);
     }
 
     @Test
