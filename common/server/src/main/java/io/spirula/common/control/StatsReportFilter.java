@@ -45,6 +45,10 @@ public final class StatsReportFilter {
 
     /** Returns those of an OSD's PGs that it must report now, or null if no report is needed. */
     public @Nullable Map<PgId, PgStats> select(Map<PgId, PgStats> all, OsdMap map, long nowNanos) {
+        if (fullInterval(map).isZero()) {
+            reset();
+            return all;
+        }
         Map<PgId, Reported> before = reported;
         Map<PgId, Reported> now = new HashMap<>();
         all.forEach((pg, stats) -> now.put(pg, new Reported(stats.state(), stats.mapping(), stats.availNoMissing())));
