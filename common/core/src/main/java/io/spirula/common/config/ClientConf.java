@@ -28,7 +28,8 @@ public final class ClientConf {
     public static final Setting<Duration> MON_CLIENT_PING_INTERVAL =
             ALL.seconds("mon_client_ping_interval", FLOAT, 10).about("seconds between a client's pings to its monitor");
     public static final Setting<Duration> MON_CLIENT_PING_TIMEOUT = ALL.seconds("mon_client_ping_timeout", FLOAT, 30)
-            .about("seconds without an answer after which a client connects to another monitor");
+            .about("seconds without an answer after which a client connects to another monitor;"
+                    + " an MDS waits at most half of mds_beacon_grace");
     public static final Setting<String> MON_DNS_SRV_NAME = ALL.text("mon_dns_srv_name", "ceph-mon")
             .services("common")
             .flags("startup")
