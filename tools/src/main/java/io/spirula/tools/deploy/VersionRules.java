@@ -19,10 +19,11 @@ import java.util.stream.Stream;
  */
 record VersionRules(Deployment deployment) {
     private static final int NAMES_SHOWN = 5;
-    private static final Pattern VERSION = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,3}([-~+][A-Za-z0-9.]{1,40}){0,3}");
+    private static final Pattern VERSION = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,3}([-~][A-Za-z0-9.]{1,40}){0,3}");
 
     /**
-     * Parses a version in Maven's or Debian's spelling. A version such as {@code 0.2.0~rc1} precedes its release.
+     * Parses a version in Maven's or Debian's spelling. A version such as {@code 0.2.0~rc1} precedes its release. A
+     * suffix after a plus sign is refused, because Debian and {@link Version} disagree on its order.
      *
      * @param owner the package, host or daemon that has the version, for the message
      * @throws DeployException if the text is not a version

@@ -66,6 +66,7 @@ class VersionRulesTest {
         0.2.0 0.2.0              | 0.1.0 | 0.1.0 | can go back to 0.2.0 at most
         0.2.0 0.2.0,0.1.0 0.1.0  | 0.1.0 | 0.1.0 | can go back to 0.2.0 at most
         0.2.0 0.1.0,0.1.0 0.1.0  | 0.2.1 | 0.1.0 | the versions 0.1.0 (h2, h3) and 0.2.0 (h1)
+        0.1.0+fix 0.1.0          | 0.2.0 | 0.1.0 | h1 has the unknown version '0.1.0+fix'
         Welcome!                 | 0.2.0 | 0.1.0 | h1 has the unknown version 'Welcome!'
         """)
     void aMixThatCannotWorkIsRefusedBeforeAnyChange(String hosts, String version, String from, String reason) {
