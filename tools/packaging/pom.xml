@@ -24,6 +24,7 @@
   <dependencies>
     <!-- The distribution gets every runtime dependency of this module. -->
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-tools</artifactId></dependency>
+    <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
   <profiles>

@@ -24,6 +24,8 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados-micrometer</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-simulator</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-containers</artifactId></dependency>
+    <!-- The packaging module does not pass this library on, so that the distribution lacks it. -->
+    <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
   <build>

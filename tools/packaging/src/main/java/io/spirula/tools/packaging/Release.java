@@ -2,15 +2,18 @@ package io.spirula.tools.packaging;
 
 import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.cyclonedx.model.Component;
 
 /**
  * Writes {@code target/release}: the packages of the {@link Distribution}, the Maven artifacts, the SBOMs and, as the
@@ -37,20 +40,19 @@ public final class Release {
         packages.debian();
         Sbom sbom = new Sbom(project, addresses);
         sbom.addDistribution(home);
-        sbom.write("application", packages.file("linux", ".cdx.json"));
+        sbom.write(Component.Type.APPLICATION, packages.file("linux", ".cdx.json"));
         sbom.addSystemPackages(packages.image());
-        sbom.write("container", packages.file("image", ".cdx.json"));
+        sbom.write(Component.Type.CONTAINER, packages.file("image", ".cdx.json"));
 
         List<String> obstacles = obstaclesToPublishing(addresses, home);
         if (!obstacles.isEmpty()) {
             Files.write(output.resolve("BEFORE-PUBLISHING.txt"), obstacles);
         }
-        List<String> command = new ArrayList<>(List.of("sha256sum"));
-        filesBelow(output).forEach(file -> command.add(output.relativize(file).toString()));
-        ExternalTools.run(new ProcessBuilder(command)
-                .directory(output.toFile())
-                .inheritIO()
-                .redirectOutput(output.resolve("SHA256SUMS").toFile()));
+        List<String> checksums = new ArrayList<>();
+        for (Path file : filesBelow(output)) {
+            checksums.add(digest("SHA-256", file) + "  " + output.relativize(file));
+        }
+        Files.write(output.resolve("SHA256SUMS"), checksums);
     }
 
     private static List<String> obstaclesToPublishing(Addresses addresses, Path home) {
@@ -78,10 +80,12 @@ public final class Release {
         }
     }
 
-    /** Returns the digest of a small file in hexadecimal digits. */
+    /** Returns the digest of a file in hexadecimal digits. */
     static String digest(String algorithm, Path file) throws IOException {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance(algorithm).digest(Files.readAllBytes(file)));
+            MessageDigest digest = MessageDigest.getInstance(algorithm);
+            Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalArgumentException(algorithm, e);
         }

@@ -2,75 +2,72 @@ package io.spirula.tools.packaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.tools.packaging.Addresses.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
+import org.cyclonedx.Version;
+import org.cyclonedx.exception.GeneratorException;
+import org.cyclonedx.exception.ParseException;
+import org.cyclonedx.generators.BomGeneratorFactory;
+import org.cyclonedx.model.Bom;
+import org.cyclonedx.model.Component;
+import org.cyclonedx.model.Dependency;
+import org.cyclonedx.model.ExternalReference;
+import org.cyclonedx.model.Hash;
+import org.cyclonedx.model.License;
+import org.cyclonedx.model.LicenseChoice;
+import org.cyclonedx.model.Metadata;
+import org.cyclonedx.model.license.Expression;
+import org.cyclonedx.parsers.JsonParser;
 
 /**
  * A software bill of materials in CycloneDX 1.6. It describes the shipped files and not Maven's dependencies, which
  * have jars for other processors and lack the Java runtime and the code inside of native libraries.
  */
 final class Sbom {
-    private final ObjectNode bom = JsonNodeFactory.instance.objectNode();
-    private final ObjectNode product;
-    private final ArrayNode components;
-    private final ArrayNode dependencies;
+    private static final Version SCHEMA = Version.VERSION_16;
+
+    private final Bom bom = new Bom();
+    private final Dependency dependencies = new Dependency("spirula");
+    private final Component product;
 
     Sbom(Pom project, Addresses addresses) {
-        bom.put("bomFormat", "CycloneDX")
-                .put("specVersion", "1.6")
-                .put("serialNumber", "")
-                .put("version", 1);
-        ObjectNode metadata = bom.putObject("metadata")
-                .put("timestamp", project.timestamp().toInstant().toString());
-        product = metadata.putObject("component");
-        describe(
-                product,
-                Library.own("spirula").withVersions(Map.of("io.spirula:spirula", project.value("version"))),
-                "");
-        ArrayNode references = product.put("bom-ref", "spirula").putArray("externalReferences");
-        new TreeMap<>(Map.of(
-                        Address.URL, "website", Address.SCM_URL, "vcs", Address.SECURITY_CONTACT, "security-contact"))
-                .forEach((key, type) -> addresses
-                        .get(key)
-                        .ifPresent(
-                                url -> references.addObject().put("type", type).put("url", url)));
-        components = bom.putArray("components");
-        dependencies =
-                bom.putArray("dependencies").addObject().put("ref", "spirula").putArray("dependsOn");
+        product = describe(
+                Library.own("spirula").withVersions(Map.of("io.spirula:spirula", project.value("version"))), "");
+        product.setBomRef(dependencies.getRef());
+        addresses.get(Address.URL).ifPresent(url -> addReference(ExternalReference.Type.WEBSITE, url));
+        addresses.get(Address.SCM_URL).ifPresent(url -> addReference(ExternalReference.Type.VCS, url));
+        addresses
+                .get(Address.SECURITY_CONTACT)
+                .ifPresent(url -> addReference(ExternalReference.Type.SECURITY_CONTACT, url));
+        Metadata metadata = new Metadata();
+        metadata.setTimestamp(Date.from(project.timestamp().toInstant()));
+        metadata.setComponent(product);
+        bom.setMetadata(metadata);
+        bom.addDependency(dependencies);
     }
 
     /** Adds the jars of a distribution, and its Java runtime, which this JVM's JDK must have made. */
     void addDistribution(Path home) throws IOException {
         for (BundledJar jar : BundledJar.list(home, home.resolve(LicenseFiles.TABLE))) {
-            ObjectNode component = add(home.relativize(jar.file()).toString());
-            describe(
-                    component,
+            Component component = describe(
                     jar.library(),
                     jar.classifier().map(name -> "?classifier=" + name).orElse(""));
-            component
-                    .putArray("hashes")
-                    .addObject()
-                    .put("alg", "SHA-256")
-                    .put("content", Release.digest("SHA-256", jar.file()));
+            component.addHash(new Hash(Hash.Algorithm.SHA_256, Release.digest("SHA-256", jar.file())));
+            add(home.relativize(jar.file()).toString(), component);
         }
-        String version = System.getProperty("java.runtime.version");
-        ObjectNode runtime = add("lib/runtime")
-                .put("type", "platform")
-                .put("publisher", System.getProperty("java.vendor"))
-                .put("name", "openjdk")
-                .put("version", version)
-                .put("cpe", "cpe:2.3:a:oracle:openjdk:" + System.getProperty("java.version") + ":*:*:*:*:*:*:*")
-                .put("purl", "pkg:generic/openjdk@" + escape(version));
-        runtime.putArray("licenses").addObject().put("expression", "GPL-2.0-only WITH Classpath-exception-2.0");
+        Component runtime = component(Component.Type.PLATFORM, "openjdk");
+        runtime.setPublisher(System.getProperty("java.vendor"));
+        runtime.setVersion(System.getProperty("java.runtime.version"));
+        runtime.setCpe("cpe:2.3:a:oracle:openjdk:" + System.getProperty("java.version") + ":*:*:*:*:*:*:*");
+        runtime.setPurl("pkg:generic/openjdk@" + escape(runtime.getVersion()));
+        runtime.getLicenses().setExpression(new Expression("GPL-2.0-only WITH Classpath-exception-2.0"));
+        add("lib/runtime", runtime);
     }
 
     /** Adds the packages from which the image has files, from the rows that {@code image.sh} writes. */
@@ -78,49 +75,77 @@ final class Sbom {
         for (String row : rows) {
             String[] cells = row.split(" ");
             String name = cells[1];
-            String purl = "pkg:deb/%s/%s@%s?%s".formatted(cells[0], escape(name), escape(cells[2]), cells[3]);
-            ObjectNode component = add(name)
-                    .put("type", "library")
-                    .put("name", name)
-                    .put("version", cells[2])
-                    .put("purl", purl);
-            license(component).put("name", "See /usr/share/doc/" + name + "/copyright");
+            Component component = component(Component.Type.LIBRARY, name);
+            component.setVersion(cells[2]);
+            component.setPurl("pkg:deb/%s/%s@%s?%s".formatted(cells[0], escape(name), escape(cells[2]), cells[3]));
+            addLicense(component).setName("See /usr/share/doc/" + name + "/copyright");
+            add(name, component);
         }
     }
 
-    /** @param type the kind of product, such as {@code application} or {@code container} */
-    void write(String type, Path file) throws IOException {
-        product.put("type", type);
-        bom.put(
-                "serialNumber",
-                "urn:uuid:" + UUID.nameUUIDFromBytes(bom.toString().getBytes(UTF_8)));
-        Files.writeString(file, bom.toPrettyString() + "\n");
+    /**
+     * Writes the components that have been added so far. Equal contents get equal serial numbers.
+     *
+     * @throws IOException also if the file violates the schema, as with a license that has no SPDX id
+     */
+    void write(Component.Type type, Path file) throws IOException {
+        product.setType(type);
+        bom.setSerialNumber("urn:uuid:" + UUID.nameUUIDFromBytes(json().getBytes(UTF_8)));
+        Files.writeString(file, json() + "\n");
+        List<ParseException> violations = new JsonParser().validate(file.toFile(), SCHEMA);
+        if (!violations.isEmpty()) {
+            throw new IOException(
+                    file + " is not valid CycloneDX: " + violations.getFirst().getMessage());
+        }
     }
 
-    private ObjectNode add(String reference) {
-        dependencies.add(reference);
-        return components.addObject().put("bom-ref", reference);
+    private String json() throws IOException {
+        try {
+            return BomGeneratorFactory.createJson(SCHEMA, bom).toJsonString();
+        } catch (GeneratorException e) {
+            throw new IOException("cannot encode the SBOM", e);
+        }
     }
 
-    private static void describe(ObjectNode component, Library library, String qualifiers) {
-        component.put("type", "library").put("name", library.artifact());
+    private void addReference(ExternalReference.Type type, String url) {
+        ExternalReference reference = new ExternalReference();
+        reference.setType(type);
+        reference.setUrl(url);
+        product.addExternalReference(reference);
+    }
+
+    private void add(String reference, Component component) {
+        component.setBomRef(reference);
+        bom.addComponent(component);
+        dependencies.addDependency(new Dependency(reference));
+    }
+
+    private static Component describe(Library library, String qualifiers) {
+        Component component = component(Component.Type.LIBRARY, library.artifact());
         if (!library.version().isEmpty()) {
-            String purl =
-                    "pkg:maven/%s/%s@%s".formatted(library.group(), library.artifact(), escape(library.version()));
-            component
-                    .put("group", library.group())
-                    .put("version", library.version())
-                    .put("purl", purl + qualifiers);
+            component.setGroup(library.group());
+            component.setVersion(library.version());
+            component.setPurl("pkg:maven/%s/%s@%s%s"
+                    .formatted(library.group(), library.artifact(), escape(library.version()), qualifiers));
         }
-        component.put("copyright", library.copyright());
-        license(component).put("id", library.license());
-        library.embedded()
-                .forEach(part ->
-                        describe(component.withArrayProperty("components").addObject(), part, ""));
+        component.setCopyright(library.copyright());
+        addLicense(component).setId(library.license());
+        library.embedded().forEach(part -> component.addComponent(describe(part, "")));
+        return component;
     }
 
-    private static ObjectNode license(ObjectNode component) {
-        return component.putArray("licenses").addObject().putObject("license");
+    private static Component component(Component.Type type, String name) {
+        Component component = new Component();
+        component.setType(type);
+        component.setName(name);
+        component.setLicenses(new LicenseChoice());
+        return component;
+    }
+
+    private static License addLicense(Component component) {
+        License license = new License();
+        component.getLicenses().addLicense(license);
+        return license;
     }
 
     /** Escapes a name or a version for a package URL. Their other characters need no escaping. */
