@@ -62,7 +62,7 @@ class PgRescueTest {
     private void start(int osds, String... commands) throws IOException {
         cluster = VstartCluster.start("--auth", "none", "--osds", Integer.toString(osds));
         rados = RadosInternals.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
-        Stream.of(commands).forEach(this::ceph);
+        Stream.of(commands).forEach(cluster::ceph);
         pg = rados.poolId("P") + ".0";
         export = temp.resolve("export");
     }
@@ -74,7 +74,10 @@ class PgRescueTest {
                 "config set mon mon_allow_pool_size_one true",
                 "osd pool create P 1 --autoscale-mode off",
                 "osd pool set P size 1 --yes-i-really-mean-it");
-        Await.that("clean", () -> ceph("pg ls-by-pool P"), list -> list.matches("(?s).* active\\+clean .*\\[\\d]p.*"));
+        Await.that(
+                "clean",
+                () -> cluster.ceph("pg ls-by-pool P"),
+                list -> list.matches("(?s).* active\\+clean .*\\[\\d]p.*"));
         fill();
         return acting().getFirst();
     }
@@ -92,7 +95,7 @@ class PgRescueTest {
         io().write("sparse", FAR, data(1));
         io().setOmap(INDEX, PAIRS);
         cluster.vstart("stop", "osd." + other);
-        ceph("osd set noout");
+        cluster.ceph("osd set noout");
         io().createSnapshot("newer"); // an epoch that the other OSD lacks
         io().writeFull("last", data(2));
         cluster.kill("osd." + dead);
@@ -103,8 +106,8 @@ class PgRescueTest {
 
         cluster.vstart("start", "osd." + other);
         giveUp(dead);
-        ceph("osd pool set P pg_num 4");
-        Await.that("split", () -> ceph("osd pool ls detail"), text -> text.contains("pg_num 4 "));
+        cluster.ceph("osd pool set P pg_num 4");
+        Await.that("split", () -> cluster.ceph("osd pool ls detail"), text -> text.contains("pg_num 4 "));
         cluster.vstart("stop", "osd." + other);
         badImportsLeaveNothing(other);
         load(other).ok();
@@ -148,7 +151,7 @@ class PgRescueTest {
         killed.onExit().join();
         assertThat(tool(osd, "list-pgs").ok().out()).doesNotContain(pg);
         cluster.vstart("start", "osd." + osd);
-        assertThat(ceph("tell osd." + osd + " status")).contains("\"num_pgs\": 0");
+        assertThat(cluster.ceph("tell osd." + osd + " status")).contains("\"num_pgs\": 0");
         cluster.vstart("stop", "osd." + osd);
     }
 
@@ -195,7 +198,7 @@ class PgRescueTest {
         load(other).ok();
         cluster.vstart("start", "osd." + other);
         verify();
-        assertThat(ceph("pg " + pg + " list_unfound")).contains("rotten");
+        assertThat(cluster.ceph("pg " + pg + " list_unfound")).contains("rotten");
     }
 
     @Test
@@ -227,11 +230,11 @@ class PgRescueTest {
         }
 
         giveUp(dead);
-        ceph("osd pool set P pg_num 2");
-        Await.that("split", () -> ceph("osd pool ls detail"), text -> text.contains("pg_num 2 "));
+        cluster.ceph("osd pool set P pg_num 2");
+        Await.that("split", () -> cluster.ceph("osd pool ls detail"), text -> text.contains("pg_num 2 "));
         cluster.vstart("stop", "osd." + other);
-        ceph("osd down " + other);
-        ceph("osd destroy " + other + " --yes-i-really-mean-it");
+        cluster.ceph("osd down " + other);
+        cluster.ceph("osd destroy " + other + " --yes-i-really-mean-it");
         DirectoryTreeDeleter.delete(directory(other).resolve("store"));
         cluster.shell()
                 .run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", "" + other, "--mkfs")
@@ -248,7 +251,7 @@ class PgRescueTest {
     void anImportCompressesAsThePoolSays() throws IOException {
         int osd = startWithOneCopy();
         byte[] text = "text".repeat(8 << 20).getBytes(UTF_8);
-        ceph("osd pool set P compression_mode force");
+        cluster.ceph("osd pool set P compression_mode force");
         io().writeFull("text", text);
         cluster.vstart("stop", "osd." + osd);
         tool(osd, "export-remove", "--pgid", pg, "--file", export.toString()).ok();
@@ -335,25 +338,25 @@ class PgRescueTest {
     }
 
     private void scrub() {
-        Await.that("clean", () -> ceph("pg stat"), text -> text.startsWith("4 pgs: 4 active+clean"));
-        ceph("osd pool deep-scrub P");
+        Await.that("clean", () -> cluster.ceph("pg stat"), text -> text.startsWith("4 pgs: 4 active+clean"));
+        cluster.ceph("osd pool deep-scrub P");
         Pattern never = Pattern.compile("\"last_deep_scrub\": ?\"0'0\"");
         String pgs = Await.that(
                 "scrubbed",
-                () -> ceph("pg dump pgs -f json"),
+                () -> cluster.ceph("pg dump pgs -f json"),
                 never.asPredicate().negate());
         assertThat(pgs).contains("last_deep_scrub").doesNotContain("inconsistent");
     }
 
     private List<Integer> acting() {
-        String osds = ceph("pg map " + pg).replaceFirst("(?s).*acting \\[(.*?)].*", "$1");
+        String osds = cluster.ceph("pg map " + pg).replaceFirst("(?s).*acting \\[(.*?)].*", "$1");
         return Stream.of(osds.split(",")).map(Integer::valueOf).toList();
     }
 
     private void giveUp(int osd) {
-        ceph("osd down " + osd);
-        ceph("osd out " + osd);
-        ceph("osd lost " + osd + " --yes-i-really-mean-it");
+        cluster.ceph("osd down " + osd);
+        cluster.ceph("osd out " + osd);
+        cluster.ceph("osd lost " + osd + " --yes-i-really-mean-it");
     }
 
     private void save(int osd, String id) {
@@ -373,10 +376,6 @@ class PgRescueTest {
                         Stream.of("--data-path", directory(osd).toString(), "--op", operation), Stream.of(options))
                 .toList();
         return run(words, (out, err) -> ObjectstoreTool.run(words, InputStream.nullInputStream(), out, err));
-    }
-
-    private String ceph(String command) {
-        return cluster.ceph(command);
     }
 
     private static Shell.Result run(List<String> words, ToIntBiFunction<PrintStream, PrintStream> program) {

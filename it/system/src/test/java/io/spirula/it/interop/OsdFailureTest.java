@@ -39,7 +39,7 @@ class OsdFailureTest {
             cluster.kill("osd.2");
             await(cluster, 2, "down", "in|out");
             // The address of an ended process refuses connections, which proves to the other OSDs that it has failed.
-            assertThat(ceph(cluster, "log", "last", "200", "debug", "cluster"))
+            assertThat(cluster.ceph("log last 200 debug cluster"))
                     .contains("osd.2 failed")
                     .contains("connection refused reported by osd.");
             await(cluster, 2, "down", "out");
@@ -50,7 +50,7 @@ class OsdFailureTest {
             await(cluster, 1, "down", "in|out");
             cluster.signal("osd.1", "CONT");
             await(cluster, 1, "up", "in");
-            assertThat(ceph(cluster, "log", "last", "200", "debug", "cluster"))
+            assertThat(cluster.ceph("log last 200 debug cluster"))
                     .contains("osd.1 failed (root=default")
                     .contains("reporters from different osd after");
 
@@ -58,23 +58,23 @@ class OsdFailureTest {
             cluster.vstart("start", "osd.3");
             await(cluster, 3, "up", "in");
             // An OSD that was stopped in an orderly way was clean until the epoch before the one that marks it down.
-            assertThat(ceph(cluster, "osd", "dump"))
+            assertThat(cluster.ceph("osd dump"))
                     .containsPattern("(?m)^osd\\.3 up .* last_clean_interval \\[[1-9]\\d*,[1-9]\\d*\\) ");
-            assertThat(ceph(cluster, "tell", "osd.3", "dump_osd_network", "0")).contains("\"threshold\": 0");
-            assertThat(ceph(cluster, "tell", "mon.a", "perf", "dump", "paxos")).contains("\"start_leader\": 1");
+            assertThat(cluster.ceph("tell osd.3 dump_osd_network 0")).contains("\"threshold\": 0");
+            assertThat(cluster.ceph("tell mon.a perf dump paxos")).contains("\"start_leader\": 1");
         }
     }
 
     private static String upFrom(VstartCluster cluster, int osd) {
         Matcher found =
-                Pattern.compile("(?m)^osd\\." + osd + " up .* (up_from \\d+) ").matcher(ceph(cluster, "osd", "dump"));
+                Pattern.compile("(?m)^osd\\." + osd + " up .* (up_from \\d+) ").matcher(cluster.ceph("osd dump"));
         assertThat(found.find()).as("osd.%d is up", osd).isTrue();
         return found.group(1);
     }
 
     /** Returns how often the monitors have marked an OSD as failed. */
     private static long failures(VstartCluster cluster, int osd) {
-        return ceph(cluster, "log", "last", "200", "debug", "cluster")
+        return cluster.ceph("log last 200 debug cluster")
                 .lines()
                 .filter(l -> l.contains("osd." + osd + " failed"))
                 .count();
@@ -90,12 +90,8 @@ class OsdFailureTest {
         cluster.shell().run("sh", "-c", once.repeat(3)).ok();
     }
 
-    private static String ceph(VstartCluster cluster, String... words) {
-        return OurCeph.run(cluster.conf(), words).ok().out();
-    }
-
     private static void await(VstartCluster cluster, int osd, String up, String in) {
         Pattern wanted = Pattern.compile("^osd\\." + osd + " +" + up + " +(" + in + ") .*$", Pattern.MULTILINE);
-        Await.that("osd." + osd + " " + up + " and " + in, () -> ceph(cluster, "osd", "dump"), wanted.asPredicate());
+        Await.that("osd." + osd + " " + up + " and " + in, () -> cluster.ceph("osd dump"), wanted.asPredicate());
     }
 }

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.config.HostName;
 import io.spirula.it.interop.Await;
-import io.spirula.it.interop.OurCeph;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
@@ -73,14 +72,14 @@ class MetricsTest {
     @Test
     void dashboardsAndAlertsOfCephWork() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "3", "--mds", "1", "--objectstore", "memory")) {
-            ceph(cluster, "config", "set", "mgr", "mgr/prometheus/server_port", Integer.toString(managerPort));
-            ceph(cluster, "mgr", "module", "enable", "prometheus");
-            ceph(cluster, "osd", "pool", "create", "data");
-            ceph(cluster, "fs", "volume", "create", "home");
+            cluster.ceph("config set mgr mgr/prometheus/server_port " + managerPort);
+            cluster.ceph("mgr module enable prometheus");
+            cluster.ceph("osd pool create data");
+            cluster.ceph("fs volume create home");
             cluster.shell()
                     .run("rbd", "create", "--size", "8M", "--thick-provision", "data/disk")
                     .ok();
-            ceph(cluster, "config", "set", "mgr", "mgr/prometheus/rbd_stats_pools", "data");
+            cluster.ceph("config set mgr mgr/prometheus/rbd_stats_pools data");
             Process gateway = start(
                     VstartCluster.BIN.resolve("radosgw").toString(),
                     "--conf=" + cluster.conf(),
@@ -92,7 +91,7 @@ class MetricsTest {
             try {
                 Await.that(
                         "the manager's URL",
-                        () -> ceph(cluster, "mgr", "services"),
+                        () -> cluster.ceph("mgr services"),
                         out -> out.contains("http://127.0.0.1:" + managerPort));
                 useGateway();
                 try (Prometheus prometheus = new Prometheus(configuration(), directory)) {
@@ -112,7 +111,7 @@ class MetricsTest {
         cluster.shell().run(bench.split(" ")).ok();
         Await.that("the image's bytes", () -> Long.toString(imageBytes()), "1048576"::equals);
         pagesHaveTheFormat();
-        ceph(cluster, "fs", "subvolume", "create", "home", "shop");
+        cluster.ceph("fs subvolume create home shop");
         rados(cluster, "write");
         rados(cluster, "rand");
         useGateway();
@@ -143,9 +142,9 @@ class MetricsTest {
         alerts.subList(0, 8).forEach(alert -> assertThat(before).contains(alert + " inactive"));
 
         cluster.kill("osd.2", "mds.a");
-        ceph(cluster, "mds", "fail", "home:0");
-        ceph(cluster, "osd", "pool", "set-quota", "data", "max_objects", "1");
-        ceph(cluster, "osd", "set-nearfull-ratio", "0.00001");
+        cluster.ceph("mds fail home:0");
+        cluster.ceph("osd pool set-quota data max_objects 1");
+        cluster.ceph("osd set-nearfull-ratio 0.00001");
 
         // Most rules wait for minutes before they fire. Until then, they are pending.
         Await.that(
@@ -170,10 +169,6 @@ class MetricsTest {
                 .results()
                 .mapToLong(match -> Long.parseLong(match.group(2)))
                 .sum();
-    }
-
-    private static String ceph(VstartCluster cluster, String... words) {
-        return OurCeph.run(cluster.conf(), words).ok().out();
     }
 
     private static void rados(VstartCluster cluster, String kind) {
