@@ -1,6 +1,7 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -11,7 +12,6 @@ import io.spirula.rgw.repair.DoubtfulObject;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -73,7 +73,7 @@ public final class BucketCheck {
     private CompletableFuture<Void> fix(String decision) {
         return repair.rebuild(parameters.isOn("yes-i-really-mean-it"))
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(
-                        FutureFailures.cause(error) instanceof StoreException.Damaged damage
+                        Futures.cause(error) instanceof StoreException.Damaged damage
                                 ? AdminError.INVALID.exception(damage.getMessage()
                                         + ": repair its PG and try again, or give up the small objects in it with"
                                         + " --yes-i-really-mean-it")

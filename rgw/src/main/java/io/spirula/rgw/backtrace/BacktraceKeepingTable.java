@@ -1,6 +1,7 @@
 package io.spirula.rgw.backtrace;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.backtrace.Backtrace.VersionRecord;
 import io.spirula.rgw.backtrace.BucketIndexFormat.Part;
 import io.spirula.rgw.backtrace.BucketIndexFormat.Version;
@@ -109,7 +110,7 @@ public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, Back
                             before.keySet().stream().map(this::markPending).toArray(CompletableFuture[]::new))
                     .thenCompose(x -> table.commit(change))
                     // After other errors the change may still be applied, so the marks must stay.
-                    .exceptionallyCompose(error -> FutureFailures.cause(error) instanceof StoreException.Full
+                    .exceptionallyCompose(error -> Futures.cause(error) instanceof StoreException.Full
                             ? unmark.get().thenCompose(x -> CompletableFuture.failedFuture(error))
                             : CompletableFuture.failedFuture(error))
                     .thenCompose(held -> (held ? record() : unmark.get()).thenApply(x -> held));

@@ -15,7 +15,6 @@ import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BufferRetention;
 import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -126,7 +125,7 @@ final class BlobWriter {
                 .thenCompose(written -> CompletableFuture.completedFuture(written)
                         .thenCompose(use)
                         .exceptionallyCompose(error -> {
-                            Throwable cause = FutureFailures.cause(error);
+                            Throwable cause = Futures.cause(error);
                             return written.intent == null
                                     ? CompletableFuture.failedFuture(cause)
                                     : discard(written.intent, cause);

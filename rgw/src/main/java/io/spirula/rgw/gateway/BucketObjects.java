@@ -1,6 +1,7 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
@@ -260,8 +261,8 @@ public final class BucketObjects {
      */
     private CompletableFuture<DeleteResult> ifQuotasAdmit(Supplier<CompletableFuture<DeleteResult>> mark) {
         return counted(1, 0, upload -> mark.get())
-                .exceptionallyCompose(error ->
-                        FutureFailures.cause(error) instanceof S3Exception e && e.error() == S3Error.QUOTA_EXCEEDED
+                .exceptionallyCompose(
+                        error -> Futures.cause(error) instanceof S3Exception e && e.error() == S3Error.QUOTA_EXCEEDED
                                 ? CompletableFuture.completedFuture(new DeleteResult(null, null))
                                 : CompletableFuture.failedFuture(error));
     }

@@ -3,6 +3,7 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
@@ -294,13 +295,13 @@ public final class BucketRegistry {
             if (isRemoved(error)) {
                 return none;
             }
-            throw new CompletionException(FutureFailures.cause(error));
+            throw new CompletionException(Futures.cause(error));
         };
     }
 
     /** Returns whether an access to a bucket's table has failed because the bucket is being removed, or was. */
     private static boolean isRemoved(Throwable error) {
-        Throwable cause = FutureFailures.cause(error);
+        Throwable cause = Futures.cause(error);
         return cause instanceof StoreException.TableOrBlobNotFound || cause instanceof StoreException.TableSealed;
     }
 
@@ -341,9 +342,9 @@ public final class BucketRegistry {
             Function<@Nullable Bucket, CompletableFuture<List<Bucket>>> next,
             Function<Bucket, ? extends CompletableFuture<?>> action) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        Function<Bucket, CompletableFuture<?>> attempt = bucket -> FutureFailures.attempt(
-                        () -> action.apply(bucket).thenApply(x -> true))
-                .exceptionally(error -> isRemoved(error) || result.completeExceptionally(FutureFailures.cause(error)));
+        Function<Bucket, CompletableFuture<?>> attempt =
+                bucket -> FutureFailures.attempt(() -> action.apply(bucket).thenApply(x -> true))
+                        .exceptionally(error -> isRemoved(error) || result.completeExceptionally(Futures.cause(error)));
         return AsyncLoop.pages(next, page -> AsyncLoop.each(page, attempt)).thenCompose(x -> {
             result.complete(null);
             return result;

@@ -2,6 +2,7 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.backtrace.BlobOwner;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.ActiveDownloads.Row;
@@ -194,7 +195,7 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
     private static <T> Function<T, CompletableFuture<?>> deferringFailure(
             CompletableFuture<Void> result, Function<T, ? extends CompletableFuture<?>> action) {
         return item -> FutureFailures.attempt(() -> action.apply(item).thenApply(x -> true))
-                .exceptionally(error -> result.completeExceptionally(FutureFailures.cause(error)));
+                .exceptionally(error -> result.completeExceptionally(Futures.cause(error)));
     }
 
     /** Completes a result unless it has failed, and returns it. */

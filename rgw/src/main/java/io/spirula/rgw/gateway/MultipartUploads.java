@@ -3,6 +3,7 @@ package io.spirula.rgw.gateway;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
@@ -16,7 +17,6 @@ import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.LoopStep;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -307,7 +307,7 @@ public final class MultipartUploads {
                 .thenCompose(draft -> objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
                 // Another completion removes the parts and replaces the version, which must not look like a bad
                 // request.
-                .exceptionallyCompose(error -> FutureFailures.cause(error) instanceof S3Exception
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof S3Exception
                         ? find(key, upload.id()).thenCompose(_ -> CompletableFuture.failedFuture(error))
                         : CompletableFuture.failedFuture(error))
                 .thenCompose(outcome -> unlessEnded(key, upload, outcome)));

@@ -32,7 +32,6 @@ import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -377,14 +376,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (failure == null) {
                 finish(context, source, keep);
             } else {
-                if (FutureFailures.cause(failure) instanceof StoreException e) { // The client sees only a short body.
+                if (Futures.cause(failure) instanceof StoreException e) { // The client sees only a short body.
                     LOG.warn(
                             "{} {} broke off: {}",
                             request.method(),
                             request.uri().split("\\?", 2)[0],
                             e.getMessage());
                 }
-                exceptionCaught(context, FutureFailures.cause(failure));
+                exceptionCaught(context, Futures.cause(failure));
             }
         });
     }

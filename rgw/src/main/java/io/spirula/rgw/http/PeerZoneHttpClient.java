@@ -1,8 +1,8 @@
 package io.spirula.rgw.http;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.sync.ZoneTransport;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -115,7 +115,7 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
                 (response, error) -> {
                     deadline.cancel();
                     if (error != null) {
-                        throw new CompletionException(explained(FutureFailures.cause(error)));
+                        throw new CompletionException(explained(Futures.cause(error)));
                     }
                     pool.mayHaveIdleConnections = true;
                     return new Reply(response.statusCode(), Bytes.wrap(response.body()));

@@ -1,6 +1,7 @@
 package io.spirula.rgw.kafka;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
@@ -104,7 +105,7 @@ public final class KafkaSender {
 
     /** Returns a failure as one line with the endpoint and the innermost reason. */
     private static IOException explained(KafkaEndpoint endpoint, Throwable error) {
-        Throwable root = FutureFailures.cause(error);
+        Throwable root = Futures.cause(error);
         if (root instanceof NoClassDefFoundError
                 && String.valueOf(root.getMessage()).startsWith("org/apache/kafka/")) {
             return new IOException("Kafka endpoints need org.apache.kafka:kafka-clients on the class path", root);
@@ -113,7 +114,7 @@ public final class KafkaSender {
             root = root.getCause();
         }
         String reason = root.getMessage() == null ? root.toString() : root.getMessage();
-        return new IOException(endpoint + ": " + reason.replaceAll("\\p{Cntrl}", " "), FutureFailures.cause(error));
+        return new IOException(endpoint + ": " + reason.replaceAll("\\p{Cntrl}", " "), Futures.cause(error));
     }
 
     /** A producer with the events that it has in flight. */

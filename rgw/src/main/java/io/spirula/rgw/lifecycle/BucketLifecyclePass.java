@@ -3,6 +3,7 @@ package io.spirula.rgw.lifecycle;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -183,7 +184,7 @@ final class BucketLifecyclePass {
         return switch (action) {
             case Action.Transition(String storageClass) ->
                 objects.transition(candidate.key(), version, storageClass)
-                        .handle((moved, error) -> error == null || skip(candidate, FutureFailures.cause(error)));
+                        .handle((moved, error) -> error == null || skip(candidate, Futures.cause(error)));
             case Action.Expire() -> expire(objects, candidate, now);
         };
     }

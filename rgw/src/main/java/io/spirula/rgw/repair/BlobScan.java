@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
@@ -17,7 +18,6 @@ import io.spirula.rgw.store.StoreRepair.RangeRebuild;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.LoopStep;
 import java.util.List;
 import java.util.Map;
@@ -180,7 +180,7 @@ final class BlobScan {
     /** Reports a blob whose backtrace is damaged, which must not keep the other objects from being restored. */
     static <T> CompletableFuture<Optional<T>> skipIfUnreadable(
             BlobAddress blob, Throwable error, RepairProgress progress) {
-        Throwable cause = FutureFailures.cause(error);
+        Throwable cause = Futures.cause(error);
         if (!(cause instanceof StoreException.Damaged || cause instanceof MalformedInput)) {
             return CompletableFuture.failedFuture(cause);
         }

@@ -23,7 +23,6 @@ import io.spirula.rgw.ratelimit.TransferQueue;
 import io.spirula.rgw.s3.bucket.DeleteObjects;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -277,7 +276,7 @@ final class AdmissionControl {
     /** Delays a SlowDown error by one second while users compete, because a client may retry immediately. */
     private CompletableFuture<Response> delay(UserQueueAndBudgets share, Throwable error) {
         return share.lane.isContended()
-                        && FutureFailures.cause(error) instanceof S3Exception refusal
+                        && Futures.cause(error) instanceof S3Exception refusal
                         && refusal.error() == S3Error.SLOW_DOWN
                 ? share.lane
                         .resume(AsyncLoop.pause(reactor, Duration.ofSeconds(1)))

@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3;
 
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -11,7 +12,6 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.ratelimit.RateLimiter;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.usage.UsageCounts;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -158,7 +158,7 @@ final class RequestUsageMeter {
 
     /** Notes the failure of the request's future, and returns its cause. */
     Throwable failed(Throwable failure) {
-        Throwable cause = FutureFailures.cause(failure);
+        Throwable cause = Futures.cause(failure);
         if (entry != null) {
             entry.failed(cause);
         }

@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
@@ -295,7 +296,7 @@ public final class S3Service {
                         error -> errorResponse(
                                 call.request(),
                                 call.headers().get(NotificationEventResolver.REQUEST_ID, ""),
-                                FutureFailures.cause(error)));
+                                Futures.cause(error)));
     }
 
     private CompletableFuture<Response> runUnrecorded(RequestContext call, Route route, RequestUsageMeter meter) {
@@ -363,11 +364,10 @@ public final class S3Service {
                 action == null ? CompletableFuture.completedFuture(call) : access.authorize(call, action);
         return authorized
                 .thenCompose(route.operation()::run)
-                .exceptionallyCompose(
-                        error -> attempts > 1 && FutureFailures.cause(error) instanceof VersionReplacedException
-                                ? run(call, route, attempts - 1)
-                                : CompletableFuture.failedFuture(error))
-                .exceptionallyCompose(error -> checkBucket(call, FutureFailures.cause(error)));
+                .exceptionallyCompose(error -> attempts > 1 && Futures.cause(error) instanceof VersionReplacedException
+                        ? run(call, route, attempts - 1)
+                        : CompletableFuture.failedFuture(error))
+                .exceptionallyCompose(error -> checkBucket(call, Futures.cause(error)));
     }
 
     /** Fails with NoSuchBucket if the bucket was deleted while the request ran, and with {@code error} otherwise. */
@@ -414,7 +414,7 @@ public final class S3Service {
 
     /** Fails with an authentication error, such as an expired URL, after adding the bucket's CORS headers to it. */
     private CompletableFuture<AuthenticatedRequest> failWithCors(Request request, Throwable error) {
-        if (!request.headers().has("origin") || !(FutureFailures.cause(error) instanceof S3Exception refused)) {
+        if (!request.headers().has("origin") || !(Futures.cause(error) instanceof S3Exception refused)) {
             return CompletableFuture.failedFuture(error);
         }
         return unverifiedTarget(request)

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
@@ -69,7 +70,7 @@ public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
     }
 
     private static String reason(Throwable error) {
-        return FutureFailures.cause(error) instanceof StoreException known
+        return Futures.cause(error) instanceof StoreException known
                 ? String.valueOf(known.getMessage())
                 : FutureFailures.text(error);
     }

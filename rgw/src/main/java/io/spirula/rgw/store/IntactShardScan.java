@@ -1,10 +1,10 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.StoreRepair.DamageKind;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
 import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ public final class IntactShardScan {
             return read.thenCompose(
                             page -> visitor.apply(page.entries()).thenApply(x -> Optional.ofNullable(from.after(page))))
                     .exceptionallyCompose(error -> read.isCompletedExceptionally()
-                            ? skip(from, FutureFailures.cause(error))
+                            ? skip(from, Futures.cause(error))
                             : CompletableFuture.failedFuture(error));
         });
     }

@@ -1,6 +1,7 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.ReactorLink;
@@ -27,7 +28,7 @@ public final class RowUpdateQueues {
         CompletableFuture<Boolean> take() {
             return FutureFailures.attempt(change).handle((value, error) -> {
                 FutureFailures.settle(result, value, error);
-                if (error != null && FutureFailures.cause(error) instanceof StoreException failure) {
+                if (error != null && Futures.cause(error) instanceof StoreException failure) {
                     throw failure;
                 }
                 return true;
@@ -111,7 +112,7 @@ public final class RowUpdateQueues {
         synchronized (queues) {
             queues.remove(rowKey);
         }
-        queue.forEach(waiting -> waiting.result.completeExceptionally(FutureFailures.cause(error)));
+        queue.forEach(waiting -> waiting.result.completeExceptionally(Futures.cause(error)));
         return null;
     }
 }

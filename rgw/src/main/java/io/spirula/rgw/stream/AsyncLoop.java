@@ -178,7 +178,7 @@ public final class AsyncLoop {
             if (!next.isDone()) {
                 Futures.whenDone(next, (more, error) -> {
                     if (error != null) {
-                        done.completeExceptionally(FutureFailures.cause(error));
+                        done.completeExceptionally(Futures.cause(error));
                     } else if (more) {
                         run();
                     } else {
@@ -188,7 +188,7 @@ public final class AsyncLoop {
                 return;
             }
             if (next.isCompletedExceptionally()) {
-                done.completeExceptionally(FutureFailures.cause(next.exceptionNow()));
+                done.completeExceptionally(Futures.cause(next.exceptionNow()));
                 return;
             }
             if (!next.resultNow()) {

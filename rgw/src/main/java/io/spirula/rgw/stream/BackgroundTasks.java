@@ -1,6 +1,7 @@
 package io.spirula.rgw.stream;
 
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.store.LruMap;
 import java.util.Map;
@@ -63,7 +64,7 @@ public final class BackgroundTasks {
 
     /** Records a failure. Logs a stack trace if the exception comes from a bug, such as a NullPointerException. */
     public void failed(String task, Throwable error) {
-        Throwable cause = FutureFailures.cause(error);
+        Throwable cause = Futures.cause(error);
         boolean isOwn = cause.getClass().getName().startsWith("io.spirula.");
         String message = cause.getMessage();
         boolean isBug = !isOwn && (cause instanceof RuntimeException || cause instanceof Error);

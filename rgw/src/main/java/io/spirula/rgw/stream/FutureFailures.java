@@ -6,18 +6,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Helpers for unwrapping and handling the exceptions of {@link CompletableFuture}s. */
+/** Helpers for handling the exceptions of {@link CompletableFuture}s. */
 public final class FutureFailures {
     private FutureFailures() {}
 
-    /** Returns the exception that a future failed with first, without the wrappers that later stages add. */
-    public static Throwable cause(Throwable error) {
-        return Futures.cause(error);
-    }
-
-    /** Returns the class and the message of the {@link #cause}, for a line of the log. */
+    /** Returns the class and the message of the {@link Futures#cause}, for a line of the log. */
     public static String text(Throwable error) {
-        return cause(error).toString();
+        return Futures.cause(error).toString();
     }
 
     /** Starts an asynchronous step. Whatever the step throws fails the returned future, as in {@code thenCompose}. */
@@ -34,7 +29,7 @@ public final class FutureFailures {
      */
     public static <T> Function<Throwable, CompletableFuture<T>> on(
             Class<? extends Throwable> kind, Supplier<CompletableFuture<T>> next) {
-        return error -> kind.isInstance(cause(error)) ? next.get() : CompletableFuture.failedFuture(error);
+        return error -> kind.isInstance(Futures.cause(error)) ? next.get() : CompletableFuture.failedFuture(error);
     }
 
     /** Completes a future: exceptionally if {@code error} is set, and otherwise with {@code value}. */

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.replica.BucketReplica;
@@ -11,7 +12,6 @@ import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.ZoneJson;
@@ -115,7 +115,7 @@ final class FullSyncScanner {
      * finishes that deletion. Otherwise fails with the error.
      */
     private CompletableFuture<Void> endDeletion(Bucket bucket, Throwable error) {
-        return FutureFailures.cause(error) instanceof StoreException.TableSealed
+        return Futures.cause(error) instanceof StoreException.TableSealed
                 ? zones.buckets().removeSealed(bucket)
                 : failedFuture(error);
     }

@@ -1,9 +1,9 @@
 package io.spirula.rgw.sync;
 
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.FutureFailures;
 import java.io.IOException;
 
 /** A multisite call or admin operation has failed or was rejected. The message is one line for the operator. */
@@ -16,7 +16,7 @@ public final class SyncException extends StoreException {
 
     /** Returns the reason of a failure in one line. */
     static String reason(Throwable error) {
-        Throwable cause = FutureFailures.cause(error);
+        Throwable cause = Futures.cause(error);
         boolean expected = cause instanceof StoreException
                 || cause instanceof S3Exception
                 || cause instanceof IOException

@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Futures;
 import io.spirula.common.store.LruMap;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.OperationMask;
@@ -159,9 +160,8 @@ final class SyncRpcServer {
                             ? completedFuture(text(503, "too many requests of other zones are in progress"))
                             : answer(request, envelope, key.secretKey());
                 })
-                .exceptionally(error -> text(
-                        FutureFailures.cause(error) instanceof MalformedInput ? 400 : 503,
-                        SyncException.reason(error)));
+                .exceptionally(error ->
+                        text(Futures.cause(error) instanceof MalformedInput ? 400 : 503, SyncException.reason(error)));
     }
 
     /**

@@ -2,11 +2,11 @@ package io.spirula.rgw.auth;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ final class Requests {
         try {
             return future.get();
         } catch (ExecutionException e) {
-            if (FutureFailures.cause(e) instanceof RuntimeException cause) {
+            if (Futures.cause(e) instanceof RuntimeException cause) {
                 throw cause;
             }
             throw new AssertionError(e);

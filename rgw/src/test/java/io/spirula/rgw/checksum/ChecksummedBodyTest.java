@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -35,9 +35,7 @@ class ChecksummedBodyTest {
             return body.next()
                     .handle((end, error) -> error == null
                             ? ""
-                            : ((S3Exception) FutureFailures.cause(error))
-                                    .error()
-                                    .code())
+                            : ((S3Exception) Futures.cause(error)).error().code())
                     .join();
         } catch (S3Exception e) {
             return "upfront " + e.error().code();

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.Table.Entry;
 import io.spirula.rgw.store.Table.Page;
-import io.spirula.rgw.stream.FutureFailures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -61,7 +61,7 @@ public abstract class GatewayStoreContract {
         try {
             return await(future);
         } catch (ExecutionException e) {
-            if (FutureFailures.cause(e) instanceof Exception cause) {
+            if (Futures.cause(e) instanceof Exception cause) {
                 throw cause;
             }
             throw e;

@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Futures;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.store.DirectoryFsync;
 import io.spirula.librados.CommandResult;
@@ -21,7 +22,6 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.stream.FutureFailures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -71,12 +71,12 @@ public record ClusterBackupFile(
             return GatewayMetadataBackup.take(store.table(GatewayStorageLayer.ROOT))
                     .join();
         } catch (CompletionException e) {
-            if (FutureFailures.cause(e) instanceof StoreException.TableOrBlobNotFound) {
+            if (Futures.cause(e) instanceof StoreException.TableOrBlobNotFound) {
                 return null; // The pool is that of Ceph's own gateway.
             }
             throw new ConfigException(
-                    "cannot read the S3 gateway's users: "
-                            + FutureFailures.cause(e).getMessage() + "; 'ceph mon backup -o FILE' saves the rest",
+                    "cannot read the S3 gateway's users: " + Futures.cause(e).getMessage()
+                            + "; 'ceph mon backup -o FILE' saves the rest",
                     e);
         }
     }

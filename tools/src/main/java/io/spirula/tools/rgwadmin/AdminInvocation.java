@@ -1,6 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.admin.AdminError;
@@ -12,7 +13,6 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.xml.XmlFormatter;
 import io.spirula.rgw.zone.RealmMembership;
@@ -94,7 +94,7 @@ record AdminInvocation(
             Thread.currentThread().interrupt();
             throw new StoreException("interrupted", e);
         } catch (ExecutionException e) {
-            throw FutureFailures.cause(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+            throw Futures.cause(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.spirula.simulator.run;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.EncryptionSettings;
@@ -16,7 +17,6 @@ import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimulationFailure;
 import io.spirula.simulator.check.LinearizabilityChecker;
@@ -206,7 +206,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         cluster.simulation().whenDone(task, (x, error) -> {
             inProgress--;
             if (error != null) {
-                Throwable cause = FutureFailures.cause(error);
+                Throwable cause = Futures.cause(error);
                 throw cause instanceof SimulationFailure failure
                         ? failure
                         : new SimulationFailure(host + ": a request fails: " + cause, cause);
@@ -302,7 +302,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     /** Returns a view of a response's body that fails the run if a piece of the data has been removed. */
     private ByteSource mustExist(WorkloadObject target, ByteSource body) {
         return body.through(piece -> piece.whenComplete((data, error) -> {
-            if (error != null && FutureFailures.cause(error) instanceof StoreException.TableOrBlobNotFound) {
+            if (error != null && Futures.cause(error) instanceof StoreException.TableOrBlobNotFound) {
                 host.execute(() -> {
                     throw new SimulationFailure("the data of " + target + " is collected during its download");
                 });

@@ -3,6 +3,7 @@ package io.spirula.simulator.zones;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.ObjectListing;
@@ -16,7 +17,6 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -113,7 +113,7 @@ final class MultisiteSimulationRun {
 
     private CompletableFuture<Boolean> request(GatewayStorageLayer gateway) {
         return clients.act(gateway).handle((x, error) -> {
-            Throwable cause = error == null ? null : FutureFailures.cause(error);
+            Throwable cause = error == null ? null : Futures.cause(error);
             count(cause == null ? "requests" : "refused requests");
             if (cause != null
                     && !(cause instanceof StoreException

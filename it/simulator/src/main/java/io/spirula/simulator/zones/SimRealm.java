@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.Headers;
@@ -12,7 +13,6 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.Period;
@@ -201,7 +201,7 @@ final class SimRealm {
     /** Observes background work that may fail because of injected faults. Any other failure fails the run. */
     void inBackground(String what, CompletableFuture<?> work) {
         simulation.whenDone(work, (x, error) -> {
-            Throwable cause = error == null ? null : FutureFailures.cause(error);
+            Throwable cause = error == null ? null : Futures.cause(error);
             if (cause != null && !(cause instanceof StoreException || cause instanceof S3Exception)) {
                 throw new SimulationFailure(what + " fails with " + cause, cause);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
@@ -13,7 +14,6 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.file.FileStore;
-import io.spirula.rgw.stream.FutureFailures;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +65,7 @@ class GatewayDiskTest {
         try {
             return future.get(60, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw (Exception) FutureFailures.cause(e);
+            throw (Exception) Futures.cause(e);
         }
     }
 

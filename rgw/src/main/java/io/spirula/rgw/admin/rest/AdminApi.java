@@ -1,5 +1,6 @@
 package io.spirula.rgw.admin.rest;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Uuid;
 import io.spirula.rgw.admin.AccountAdmin;
@@ -55,7 +56,7 @@ public record AdminApi(GatewayStorageLayer gateway, UserAdmin users, String entr
         CompletableFuture<Response> answer =
                 FutureFailures.attempt(() -> run(AdminApiRequest.of(gateway, users, user, request), parts));
         return answer.exceptionally(error -> {
-            Throwable cause = FutureFailures.cause(error);
+            Throwable cause = Futures.cause(error);
             throw cause instanceof AdminException refused
                     ? new S3Exception(refused.error().s3(), String.valueOf(refused.getMessage()))
                     : new CompletionException(cause);

@@ -1,5 +1,6 @@
 package io.spirula.rgw.iam.action;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.oidc.IdentityToken;
 import io.spirula.common.oidc.OidcClaims;
 import io.spirula.common.oidc.OidcClientSettings;
@@ -58,7 +59,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
                     return arn == null ? assumeClaimedPolicies(request, token) : assumeRole(request, token, arn);
                 })
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(
-                        FutureFailures.cause(error) instanceof OidcException refusal ? translated(refusal) : error));
+                        Futures.cause(error) instanceof OidcException refusal ? translated(refusal) : error));
     }
 
     private static S3Exception translated(OidcException refusal) {

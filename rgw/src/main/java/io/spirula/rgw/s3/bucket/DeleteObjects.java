@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
@@ -15,7 +16,6 @@ import io.spirula.rgw.s3.logging.AccessLog;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.s3.object.DeleteObject;
 import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
@@ -80,7 +80,7 @@ public final class DeleteObjects implements S3Operation {
         String task = "delete objects of bucket " + call.bucket().name();
         return delete(call, item).handle((deleted, error) -> {
             item.deleted = deleted;
-            if (error != null && FutureFailures.cause(error) instanceof S3Exception refusal) {
+            if (error != null && Futures.cause(error) instanceof S3Exception refusal) {
                 item.error = refusal.error();
                 if (item.error == S3Error.ACCESS_DENIED) {
                     call.gateway().denials().add(call.sender().user(), call.request(), "delete " + item.key);

@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3.cors;
 
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
@@ -8,7 +9,6 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -68,7 +68,7 @@ public final class Cors {
         return answer.whenComplete((response, error) -> {
             if (error == null) {
                 headers.forEach(response::with);
-            } else if (FutureFailures.cause(error) instanceof S3Exception refused) {
+            } else if (Futures.cause(error) instanceof S3Exception refused) {
                 headers.forEach(refused::withHeader);
             }
         });

@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3.logging;
 
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectChangeLog;
@@ -11,7 +12,6 @@ import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -171,7 +171,7 @@ public record AccessLog(LogObjectWriter objects) {
             @Nullable Throwable error,
             long start) {
         Headers headers = call.headers();
-        S3Exception refused = error != null && FutureFailures.cause(error) instanceof S3Exception e ? e : null;
+        S3Exception refused = error != null && Futures.cause(error) instanceof S3Exception e ? e : null;
         S3Error code = refused != null ? refused.error() : error != null ? S3Error.INTERNAL_ERROR : null;
         AuthType type = call.sender().type();
         boolean query = type == AuthType.QUERY_V2 || type == AuthType.QUERY_V4;

@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3.multipart;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ObjectChecksum;
 import io.spirula.rgw.gateway.MultipartUpload;
@@ -21,7 +22,6 @@ import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.WriteConditions;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class CompleteMultipartUpload implements S3Operation {
             MultipartUploads uploads = call.objects().uploads();
             return uploads.find(call.key(), id)
                     .thenCompose(upload -> complete(call, uploads, upload, named))
-                    .exceptionallyCompose(error -> alreadyDone(call, id, FutureFailures.cause(error)))
+                    .exceptionallyCompose(error -> alreadyDone(call, id, Futures.cause(error)))
                     .thenApply(version -> respond(call, version));
         });
     }

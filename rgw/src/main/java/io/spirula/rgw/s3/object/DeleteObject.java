@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3.object;
 
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
@@ -10,7 +11,6 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.lock.ObjectLock;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -102,8 +102,8 @@ public final class DeleteObject implements S3Operation {
                         ObjectLock.checkDelete(version, now, bypass);
                     }
                 })
-                .exceptionallyCompose(error ->
-                        FutureFailures.cause(error) instanceof S3Exception e && e.error() == S3Error.NO_SUCH_KEY
+                .exceptionallyCompose(
+                        error -> Futures.cause(error) instanceof S3Exception e && e.error() == S3Error.NO_SUCH_KEY
                                 ? CompletableFuture.completedFuture(new DeleteResult(null, null))
                                 : CompletableFuture.failedFuture(error));
     }

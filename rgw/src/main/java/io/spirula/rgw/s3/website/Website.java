@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3.website;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -8,7 +9,6 @@ import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -66,7 +66,7 @@ public final class Website {
                     response.body().close();
                     return Response.of(301).with("location", location);
                 })
-                .exceptionallyCompose(error -> FutureFailures.cause(error) instanceof S3Exception refused
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof S3Exception refused
                         ? refused(key, directory, refused)
                         : CompletableFuture.failedFuture(error));
     }
@@ -109,7 +109,7 @@ public final class Website {
                 call.gateway().background().succeeded(task);
                 return new Response(error.error().status(), response.headers(), response.body(), response.length());
             }
-            if (!(FutureFailures.cause(failure) instanceof S3Exception)) {
+            if (!(Futures.cause(failure) instanceof S3Exception)) {
                 call.gateway().background().failed(task, failure);
             }
             return page(error);

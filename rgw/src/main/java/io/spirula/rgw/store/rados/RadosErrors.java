@@ -1,9 +1,9 @@
 package io.spirula.rgw.store.rados;
 
+import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,7 +31,7 @@ final class RadosErrors {
     }
 
     static int errno(Throwable error) {
-        return FutureFailures.cause(error) instanceof RadosException e ? e.errno() : 0;
+        return Futures.cause(error) instanceof RadosException e ? e.errno() : 0;
     }
 
     /**
@@ -54,7 +54,7 @@ final class RadosErrors {
     }
 
     static StoreException of(Throwable error) {
-        Throwable cause = FutureFailures.cause(error);
+        Throwable cause = Futures.cause(error);
         if (cause instanceof StoreException e) {
             return e;
         }

@@ -1,6 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
@@ -8,7 +9,6 @@ import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -99,7 +99,7 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
                     });
             // The page ends before a damaged shard, because the caller may need no more. The next page then fails.
             Function<Throwable, CompletableFuture<Void>> endEarly =
-                    error -> FutureFailures.cause(error) instanceof StoreException.Damaged
+                    error -> Futures.cause(error) instanceof StoreException.Damaged
                                     && !scan.result().entries().isEmpty()
                             ? CompletableFuture.allOf()
                             : CompletableFuture.failedFuture(error);

@@ -1,13 +1,13 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.store.rados.ShardState.ShardRef;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.LoopStep;
 import java.util.IdentityHashMap;
 import java.util.Optional;
@@ -278,7 +278,7 @@ final class Resharder {
      * store is closed.
      */
     private boolean isHarmless(Throwable error) {
-        Throwable cause = FutureFailures.cause(error);
+        Throwable cause = Futures.cause(error);
         return closed
                 || cause instanceof ShardEntryReader.ShardStateChangedException
                 || cause instanceof StoreException.TableOrBlobNotFound;

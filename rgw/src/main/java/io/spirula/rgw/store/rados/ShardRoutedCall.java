@@ -1,11 +1,11 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -65,7 +65,7 @@ final class ShardRoutedCall<T> {
         return attempt.apply(shard)
                 .thenCompose(this::pauseIfRefusedOften)
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> missing(shard)))
-                .exceptionallyCompose(error -> FutureFailures.cause(error) instanceof StoreException.Damaged damage
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof StoreException.Damaged damage
                         ? bypass(shard, damage)
                         : CompletableFuture.failedFuture(error));
     }

@@ -10,7 +10,6 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VirtualReactor;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +52,7 @@ abstract class TableSimulation {
     /** Ignores a call's result. A failure that is not the store's fails the test. */
     void inBackground(CompletableFuture<?> call) {
         Futures.whenDone(call, reactor, (_, error) -> {
-            if (error != null && !(FutureFailures.cause(error) instanceof StoreException)) {
+            if (error != null && !(Futures.cause(error) instanceof StoreException)) {
                 throw new AssertionError(error);
             }
         });
@@ -95,7 +94,7 @@ abstract class TableSimulation {
             }
             Futures.whenDone(change, reactor, (v, error) -> {
                 // Whether a change was made is unknown after an error of the store.
-                if (error != null && !(FutureFailures.cause(error) instanceof StoreException)) {
+                if (error != null && !(Futures.cause(error) instanceof StoreException)) {
                     throw new AssertionError("a client's change has failed", error);
                 }
                 work(changes - 1, removals);
