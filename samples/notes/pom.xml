@@ -17,6 +17,8 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-bom</artifactId><version>${spirula.version}</version><type>pom</type><scope>import</scope></dependency>
+      <!-- Spirula needs Netty 4.2. Without this, a library such as the AWS SDK mixes in jars of Netty 4.1. -->
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>4.2.18.Final</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
 

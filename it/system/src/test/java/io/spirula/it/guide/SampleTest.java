@@ -33,6 +33,13 @@ class SampleTest {
         assertThat(build(sample, installedModules(), "-o")).contains("Tests run: 1, Failures: 0");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"testing/README.md", "samples/notes/pom.xml"})
+    void usersImportTheNettyVersionOfThisBuild(String file) throws IOException {
+        String version = Files.readString(ROOT.resolve("pom.xml")).split("</?netty.version>", 3)[1];
+        assertThat(ROOT.resolve(file)).content().contains("netty-bom</artifactId><version>" + version + "<");
+    }
+
     /**
      * Uses the artifacts and the image of the release. Maven downloads Spring Boot, which the build itself does not
      * use.
