@@ -111,10 +111,12 @@ public final class S3Import implements AutoCloseable {
         if (!hasBegun) {
             return;
         }
-        err.println("NOTE: users, their policies, the ACLs of objects and unfinished uploads are not imported");
+        err.println("NOTE: users, their policies, quotas, the ACLs of objects and unfinished uploads are not imported");
         if (context.source().isMinio()) {
             err.println("NOTE: MinIO does not list a key a/b if an object a exists;"
                     + " docs/operate/from-minio.md#hidden-keys finds such keys");
+            err.println("NOTE: unlike on MinIO, an upload with the ACL public-read becomes public;"
+                    + " docs/operate/from-minio.md#turn-off-acls prevents that");
         }
     }
 

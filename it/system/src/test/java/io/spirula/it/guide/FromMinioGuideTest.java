@@ -97,6 +97,11 @@ class FromMinioGuideTest {
                 .doesNotContain("warnings");
         follow(moving, "Hidden keys");
         follow(moving, "Users and policies");
+        assertThat(run("MC_HOST_anna=http://anna:annas-secret@127.0.0.1:9100 mc mb anna/own || echo refused"))
+                .contains("refused");
+        follow(moving, "Turn off ACLs");
+        assertThat(run("mc cp --attr x-amz-acl=public-read small new/photos/public 2>&1 || true"))
+                .contains("does not allow ACLs");
         run("mc rm old/plain/gone; mc cp small old/plain/late; mc legalhold set old/photos/secret");
         assertThat(follow(moving, "Switch the clients"))
                 .contains(
