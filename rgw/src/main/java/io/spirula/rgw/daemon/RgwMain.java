@@ -220,7 +220,7 @@ public final class RgwMain {
             if ("fail".equals(choice)) {
                 throw new ConfigException("the directory '" + directory + "' has no store: is its disk mounted?");
             }
-            LOG.info("'{}' has no store, so an empty one is created; '--if-empty fail' prevents that", directory);
+            LOG.info("'{}' has no store, so one is created if it is empty; '--if-empty fail' prevents that", directory);
         }
     }
 
