@@ -28,10 +28,11 @@ public enum ObjectOwnership {
      * Returns the ACL of a new object.
      *
      * @throws io.spirula.rgw.message.S3Exception with AccessControlListNotSupported if ACLs are disabled and the
-     *     request specifies one other than bucket-owner-full-control
+     *     request specifies one other than bucket-owner-full-control, or private from the bucket's owner
      */
     public AccessControlList ofNewObject(AclHeaders requested, String writer, String bucketOwner) {
-        boolean toBucketOwner = requested.canned() == CannedAcl.BUCKET_OWNER_FULL_CONTROL;
+        boolean toBucketOwner = requested.canned() == CannedAcl.BUCKET_OWNER_FULL_CONTROL
+                || requested.canned() == CannedAcl.PRIVATE && writer.equals(bucketOwner);
         if (!requested.isEmpty() && !toBucketOwner) {
             requireAcls();
         }

@@ -232,6 +232,12 @@ class BucketPolicyTest {
                 s3.send("GET", "/bucket/b?acl").xml("AccessControlPolicy").child("Owner");
         assertThat(owner).isNotNull();
         assertThat(owner.required("ID")).isEqualTo("alice");
+        // Flysystem sends this ACL with each upload. Amazon S3 accepts it from the bucket's owner, according to
+        // github.com/thephpleague/flysystem/issues/1580.
+        assertThat(s3.send("PUT", "/bucket/own", "x-amz-acl", "private").status())
+                .isEqualTo(200);
+        assertThat(s3.send("PUT", "/bucket/own", "x-amz-acl", "public-read").code())
+                .isEqualTo("AccessControlListNotSupported");
         assertThat(s3.send("PUT", "/bucket?acl", "x-amz-acl", "private").code())
                 .isEqualTo("AccessControlListNotSupported");
         assertThat(s3.send("PUT", "/bucket/b?acl", "x-amz-acl", "private").code())
