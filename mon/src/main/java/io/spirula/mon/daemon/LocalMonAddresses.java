@@ -45,7 +45,7 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
         EntityAddrs announced;
         if (mapped != null && mapped.isPlaced()) {
             announced = mapped.addrs();
-            warnOfOthers(name, announced, config);
+            warnOfOthers(name, announced, map.epoch() == 0, config);
         } else {
             announced = configured(config);
             if (announced.isEmpty() && mapped != null) {
@@ -100,14 +100,17 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
     /**
      * Logs a warning if the configuration has another address for this monitor than the map. The monitor starts
      * nevertheless.
+     *
+     * @param isNew whether the monitor has yet to join a cluster, so that {@code mon_host} may name only the others
      */
-    private static void warnOfOthers(String name, EntityAddrs mapped, Config config) {
+    private static void warnOfOthers(String name, EntityAddrs mapped, boolean isNew, Config config) {
         String hosts = config.get(MON_HOST);
         try {
             EntityAddrs configured = configured(config);
             if (!configured.isEmpty() && !isAmong(mapped, configured)) {
                 warn(name, mapped, "this monitor's address is " + configured + " in the configuration");
-            } else if (!hosts.isBlank()
+            } else if (!isNew
+                    && !hosts.isBlank()
                     && MonHostParser.all(hosts, new IpLiteralOnlyNameService()).stream()
                             .map(MonHostParser::withUsualPort)
                             .noneMatch(host -> isAmong(mapped, host))) {
