@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,6 +31,8 @@ record CrashReport(Instant time, String message, List<String> backtrace) {
     private static final int CAUSES_MAX = 4;
     private static final int FRAME_CHARS_MAX = 200;
     private static final int ERROR_FILE_LINES_MAX = 200;
+    private static final Pattern NATIVE_FRAME = Pattern.compile("[CV] +\\[(\\S+)] *(.*)");
+    private static final Pattern JAVA_FRAME = Pattern.compile("[Jj][^(]* ([^ (]+)\\(");
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
 
@@ -63,9 +67,24 @@ record CrashReport(Instant time, String message, List<String> backtrace) {
                 .dropWhile(line -> !line.startsWith("Native frames:"))
                 .skip(1)
                 .takeWhile(line -> !line.isBlank())
+                .map(CrashReport::inCephFormat)
                 .toList();
         Instant time = Files.getLastModifiedTime(file).toInstant();
         return new CrashReport(time, message.isEmpty() ? "the JVM has crashed" : message, frames);
+    }
+
+    /**
+     * Converts a frame of a fatal error log to {@code (function+offset) [place]}. The manager computes a crash's
+     * signature from the functions, so they must be free of addresses and compilation ids.
+     */
+    private static String inCephFormat(String frame) {
+        Matcher inLibrary = NATIVE_FRAME.matcher(frame);
+        if (inLibrary.matches()) {
+            String place = inLibrary.group(1);
+            return "(" + (inLibrary.group(2).isEmpty() ? place : inLibrary.group(2)) + ") [" + place + "]";
+        }
+        Matcher inJava = JAVA_FRAME.matcher(frame);
+        return inJava.lookingAt() ? "(" + inJava.group(1) + ") [java]" : frame;
     }
 
     /** Returns a new crash id. Ids sort by the time of the crash. */

@@ -71,6 +71,9 @@ class CrashDirectoryTest {
 
             Native frames: (J=compiled Java code)
             C  [librocksdbjni.so+0x10]
+            C  [librocksdbjni.so+0x20]  Java_org_rocksdb_RocksDB_get+0x4
+            J 812 c2 org.rocksdb.RocksDB.get([B)[B (15 bytes) @ 0x00007f01 [0x00007f00+0x00000001]
+            j  java.lang.Thread.run()V+19 java.base@25
 
             Environment Variables:
             KEY=secret
@@ -80,7 +83,12 @@ class CrashDirectoryTest {
         assertThat(collected(neighbor, AFTER))
                 .singleElement()
                 .asString()
-                .contains("osd.0", "SIGSEGV", "librocksdbjni")
+                .contains("osd.0", "SIGSEGV")
+                .contains(
+                        "(librocksdbjni.so+0x10) [librocksdbjni.so+0x10]",
+                        "(Java_org_rocksdb_RocksDB_get+0x4) [librocksdbjni.so+0x20]",
+                        "(org.rocksdb.RocksDB.get) [java]",
+                        "(java.lang.Thread.run) [java]")
                 .doesNotContain("secret");
         assertThat(root).isDirectoryContaining("glob:**.log");
     }
