@@ -10,6 +10,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,24 @@ class HostScriptTest {
         assertThat(runBelowTheDirectory(again))
                 .isEqualTo(new Host.ScriptResult(0, "systemctl enable --now ceph-mon@h1", ""));
         assertThat(keyring).hasContent(key);
+    }
+
+    @Test
+    void aHostIsRefusedUntilCephsPackageIsPurged() throws IOException {
+        Assumptions.assumeTrue(local.run("command -v dpkg-query").isOk(), "dpkg is not installed");
+        Files.createSymbolicLink(directory.resolve("ceph-mon"), Path.of("/bin/true"));
+        String script = "export DPKG_ADMINDIR=" + directory + " PATH=" + directory + ":\"$PATH\"\n"
+                + HostScript.PROBE_HOST.with();
+
+        Files.writeString(
+                directory.resolve("status"),
+                "Package: ceph-common\nStatus: deinstall ok config-files\nArchitecture: all\nVersion: 16\n");
+        Host.ScriptResult refused = local.run(script);
+        assertThat(refused.code()).isEqualTo(1);
+        assertThat(refused.error()).contains("would delete /etc/ceph");
+
+        Files.writeString(directory.resolve("status"), "");
+        assertThat(local.run(script).code()).isZero();
     }
 
     @Test
