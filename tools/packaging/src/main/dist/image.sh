@@ -59,7 +59,7 @@ if command -v dpkg-query > /dev/null; then
   for package in $packages; do
     install -D -m 644 {,"$root"}"/usr/share/doc/${package%:*}/copyright"
     dpkg-query --status "$package" > "$root/var/lib/dpkg/status.d/${package%:*}"
-    dpkg-query --show -f "$ID \${Package} \${Version} arch=\${Architecture}&distro=$ID-${VERSION_ID:-sid}\n" "$package"
+    dpkg-query --show -f "$ID \${Package} \${Version} \${Architecture} $ID-${VERSION_ID:-sid}\n" "$package"
   done > "$list"
 else
   echo "${0##*/}: without dpkg, the image lacks the licenses of this system's files: do not distribute it" >&2

@@ -2,6 +2,8 @@ package io.spirula.tools.packaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.github.packageurl.MalformedPackageURLException;
+import com.github.packageurl.PackageURL;
 import io.spirula.tools.packaging.Addresses.Address;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.cyclonedx.Version;
 import org.cyclonedx.exception.GeneratorException;
@@ -38,7 +41,7 @@ final class Sbom {
 
     Sbom(Pom project, Addresses addresses) {
         product = describe(
-                Library.own("spirula").withVersions(Map.of("io.spirula:spirula", project.value("version"))), "");
+                Library.own("spirula").withVersions(Map.of("io.spirula:spirula", project.value("version"))), Map.of());
         product.setBomRef(dependencies.getRef());
         addresses.get(Address.URL).ifPresent(url -> addReference(ExternalReference.Type.WEBSITE, url));
         addresses.get(Address.SCM_URL).ifPresent(url -> addReference(ExternalReference.Type.VCS, url));
@@ -57,7 +60,7 @@ final class Sbom {
         for (BundledJar jar : BundledJar.list(home, home.resolve(LicenseFiles.TABLE))) {
             Component component = describe(
                     jar.library(),
-                    jar.classifier().map(name -> "?classifier=" + name).orElse(""));
+                    jar.classifier().map(name -> Map.of("classifier", name)).orElse(Map.of()));
             component.addHash(new Hash(Hash.Algorithm.SHA_256, Release.digest("SHA-256", jar.file())));
             add(home.relativize(jar.file()).toString(), component);
         }
@@ -65,7 +68,7 @@ final class Sbom {
         runtime.setPublisher(System.getProperty("java.vendor"));
         runtime.setVersion(System.getProperty("java.runtime.version"));
         runtime.setCpe("cpe:2.3:a:oracle:openjdk:" + System.getProperty("java.version") + ":*:*:*:*:*:*:*");
-        runtime.setPurl("pkg:generic/openjdk@" + escape(runtime.getVersion()));
+        runtime.setPurl(packageUrl("generic", "", runtime, Map.of()));
         runtime.getLicenses().setExpression(new Expression("GPL-2.0-only WITH Classpath-exception-2.0"));
         add("lib/runtime", runtime);
     }
@@ -77,7 +80,7 @@ final class Sbom {
             String name = cells[1];
             Component component = component(Component.Type.LIBRARY, name);
             component.setVersion(cells[2]);
-            component.setPurl("pkg:deb/%s/%s@%s?%s".formatted(cells[0], escape(name), escape(cells[2]), cells[3]));
+            component.setPurl(packageUrl("deb", cells[0], component, Map.of("arch", cells[3], "distro", cells[4])));
             addLicense(component).setName("See /usr/share/doc/" + name + "/copyright");
             add(name, component);
         }
@@ -120,17 +123,16 @@ final class Sbom {
         dependencies.addDependency(new Dependency(reference));
     }
 
-    private static Component describe(Library library, String qualifiers) {
+    private static Component describe(Library library, Map<String, String> qualifiers) {
         Component component = component(Component.Type.LIBRARY, library.artifact());
         if (!library.version().isEmpty()) {
             component.setGroup(library.group());
             component.setVersion(library.version());
-            component.setPurl("pkg:maven/%s/%s@%s%s"
-                    .formatted(library.group(), library.artifact(), escape(library.version()), qualifiers));
+            component.setPurl(packageUrl("maven", library.group(), component, qualifiers));
         }
         component.setCopyright(library.copyright());
         addLicense(component).setId(library.license());
-        library.embedded().forEach(part -> component.addComponent(describe(part, "")));
+        library.embedded().forEach(part -> component.addComponent(describe(part, Map.of())));
         return component;
     }
 
@@ -148,8 +150,13 @@ final class Sbom {
         return license;
     }
 
-    /** Escapes a name or a version for a package URL. Their other characters need no escaping. */
-    private static String escape(String text) {
-        return text.replace("+", "%2B");
+    private static PackageURL packageUrl(
+            String type, String namespace, Component component, Map<String, String> qualifiers) {
+        try {
+            return new PackageURL(
+                    type, namespace, component.getName(), component.getVersion(), new TreeMap<>(qualifiers), null);
+        } catch (MalformedPackageURLException e) {
+            throw new IllegalArgumentException(component.getName() + " has no valid package URL", e);
+        }
     }
 }
