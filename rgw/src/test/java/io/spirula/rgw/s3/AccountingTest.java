@@ -123,6 +123,9 @@ class AccountingTest {
         Answer head = s3.send("HEAD", "/shop");
         assertThat(head.headers().get("x-rgw-object-count")).isEqualTo("1");
         assertThat(head.headers().get("x-rgw-quota-max-buckets")).isEqualTo("1000");
+        // Clients of Ceph 20.2 have to ask for the counters.
+        Answer asked = s3.send("HEAD", "/shop?read-stats=true");
+        assertThat(asked.headers().get("x-rgw-object-count")).isEqualTo("1");
     }
 
     @Test
