@@ -4,8 +4,6 @@ import static io.spirula.rgw.console.ConsoleClient.encode;
 import static io.spirula.rgw.console.ConsoleClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.spirula.common.json.Jackson;
 import io.spirula.rgw.http.TestCertificate;
 import io.spirula.rgw.http.TlsCertificate;
@@ -13,6 +11,7 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.RecordedLog;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayConsoleTest {
@@ -101,19 +99,11 @@ class GatewayConsoleTest {
 
     @Test
     void changesAreAuditedWithoutSecrets() {
-        var log = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(GatewayConsole.class);
-        ListAppender<ILoggingEvent> events = new ListAppender<>();
-        events.start();
-        log.addAppender(events);
-        log.setLevel(ch.qos.logback.classic.Level.INFO);
-        try {
+        var log = new RecordedLog(GatewayConsole.class);
+        try (log) {
             ok(newUser("eve").s3("GET", "", "", "", ""));
-        } finally {
-            log.detachAppender(events);
-            log.setLevel(null);
         }
-        assertThat(events.list)
-                .map(ILoggingEvent::getFormattedMessage)
+        assertThat(log.messages())
                 .containsExactly(
                         "audit from='127.0.0.1' user='admin': console rgw PUT /admin/user"
                                 + "?uid=eve&display-name=eve&access-key=eve&secret-key=*: status 200",

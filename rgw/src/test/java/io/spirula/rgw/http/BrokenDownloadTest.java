@@ -2,9 +2,6 @@ package io.spirula.rgw.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
@@ -14,18 +11,14 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.ByteSource;
+import io.spirula.rgw.stream.RecordedLog;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class BrokenDownloadTest {
     @Test
     void aDownloadWhoseDataCannotBeReadIsLoggedWithoutItsQuery() {
-        Logger logger = (Logger) LoggerFactory.getLogger(HttpConnection.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        try {
+        try (var log = new RecordedLog(HttpConnection.class)) {
             ByteSource lost = () -> CompletableFuture.failedFuture(new StoreException("a piece is lost"));
             HttpHandler handler = _ -> CompletableFuture.completedFuture(
                     new Response(200, Response.of(200).headers(), lost, 10));
@@ -36,12 +29,8 @@ class BrokenDownloadTest {
                     LastHttpContent.EMPTY_LAST_CONTENT);
             channel.runPendingTasks();
             assertThat(channel.isOpen()).isFalse();
-            assertThat(log.list)
-                    .extracting(ILoggingEvent::getFormattedMessage)
-                    .contains("GET /bucket/key broke off: a piece is lost");
+            assertThat(log.messages()).contains("GET /bucket/key broke off: a piece is lost");
             channel.finishAndReleaseAll();
-        } finally {
-            logger.detachAppender(log);
         }
     }
 }

@@ -3,30 +3,25 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
-import java.util.ArrayList;
+import io.spirula.rgw.stream.RecordedLog;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class DenialsTest {
     @Test
     void deniedRequestsAreLoggedAtALimitedRateWithoutTheirQuery() {
         S3Fixture s3 = new S3Fixture();
         s3.send("PUT", "/audited");
-        Logger log = (Logger) LoggerFactory.getLogger("audit");
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        lines.start();
-        log.setLevel(Level.WARN);
-        log.addAppender(lines);
-        for (int i = 0; i < 30; i++) {
-            s3.sendAs("bob", "GET", "/audited?x-a=MARKER", "");
+        var log = new RecordedLog("audit");
+        try (log) {
+            for (int i = 0; i < 30; i++) {
+                s3.sendAs("bob", "GET", "/audited?x-a=MARKER", "");
+            }
+            s3.sendAs("nobody", "GET", "/audited", "");
         }
-        s3.sendAs("nobody", "GET", "/audited", "");
-        log.detachAppender(lines);
 
-        assertThat(new ArrayList<>(lines.list))
+        assertThat(log.events())
+                .filteredOn(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
                 .map(ILoggingEvent::getFormattedMessage)
                 .filteredOn(line -> line.contains("/audited"))
                 .hasSize(21)

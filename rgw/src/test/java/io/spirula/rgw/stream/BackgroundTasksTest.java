@@ -4,46 +4,32 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.VirtualReactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class BackgroundTasksTest {
     private static final String TASK = "polish the test's bucket";
 
     private final VirtualReactor reactor = new VirtualReactor();
     private final BackgroundTasks background = new BackgroundTasks(reactor.clock());
-    private final Logger logger = (Logger) LoggerFactory.getLogger(BackgroundTasks.class);
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    @BeforeEach
-    void listen() {
-        log.start();
-        logger.setLevel(Level.INFO);
-        logger.addAppender(log);
-    }
+    private final RecordedLog log = new RecordedLog(BackgroundTasks.class);
 
     @AfterEach
     void stopListening() {
-        logger.detachAppender(log);
+        log.close();
     }
 
     /** Leaves out the lines of other tests' gateways. */
     private List<ILoggingEvent> lines() {
-        return new ArrayList<>(log.list)
-                .stream()
-                        .filter(line -> line.getFormattedMessage().contains(TASK))
-                        .toList();
+        return log.events().stream()
+                .filter(line -> line.getFormattedMessage().contains(TASK))
+                .toList();
     }
 
     @Test

@@ -3,10 +3,6 @@ package io.spirula.rgw.s3.logging;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.Quota;
@@ -14,6 +10,7 @@ import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.RecordedLog;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -23,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 class LoggingTest {
     private final S3Fixture s3 = new S3Fixture();
@@ -355,12 +351,8 @@ class LoggingTest {
     void aLogWithoutABucketIsReportedOnce() {
         configure("<ObjectRollTime>60</ObjectRollTime>");
         s3.send("DELETE", "/logs");
-        Logger logger = (Logger) LoggerFactory.getLogger(BackgroundTasks.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.setLevel(Level.INFO);
-        logger.addAppender(log);
-        try {
+        var log = new RecordedLog(BackgroundTasks.class);
+        try (log) {
             LogObjectWriter objects = new LogObjectWriter(s3.gateway, new Authorizer());
             rollAll(objects);
             rollAll(objects);
@@ -368,11 +360,8 @@ class LoggingTest {
             allow("source");
             rollAll(objects);
             rollAll(objects);
-        } finally {
-            logger.detachAppender(log);
         }
-        assertThat(log.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
+        assertThat(log.messages())
                 .containsExactly(
                         "cannot write the log of bucket source: The logging bucket does not exist.",
                         "can write the log of bucket source again");
