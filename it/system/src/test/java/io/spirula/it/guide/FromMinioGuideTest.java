@@ -97,8 +97,8 @@ class FromMinioGuideTest {
                 .doesNotContain("warnings");
         follow(moving, "Hidden keys");
         follow(moving, "Users and policies");
-        assertThat(run("MC_HOST_anna=http://anna:annas-secret@127.0.0.1:9100 mc mb anna/own || echo refused"))
-                .contains("refused");
+        assertThat(run("MC_HOST_anna=http://anna:annas-secret@127.0.0.1:9100 mc mb anna/own 2>&1 || true"))
+                .contains("as many buckets as allowed");
         follow(moving, "Turn off ACLs");
         assertThat(run("mc cp --attr x-amz-acl=public-read small new/photos/public 2>&1 || true"))
                 .contains("does not allow ACLs");
