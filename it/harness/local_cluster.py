@@ -3,6 +3,7 @@ import contextlib
 import json
 import os
 import re
+import select
 import signal
 import time
 
@@ -122,8 +123,11 @@ class LocalCluster:
     def kill(self, daemon):
         """Sends SIGKILL to a daemon if it runs, and waits up to 10 s for its end."""
         pid = self.pid(daemon)
-        self.signal(daemon, signal.SIGKILL)
-        for _ in range(100):
-            if not self.is_daemon(pid):
-                return
-            time.sleep(0.1)
+        if not self.is_daemon(pid):
+            return
+        # A process loses its command line before it releases its locks and ports. A pidfd is readable only after that.
+        with contextlib.suppress(ProcessLookupError), open(os.pidfd_open(pid), "rb", buffering=0) as process:
+            os.kill(pid, signal.SIGKILL)
+            end = select.poll()
+            end.register(process, select.POLLIN)
+            end.poll(10_000)
