@@ -21,7 +21,8 @@ PEERS = f"{CHECKOUT}/it/system/target/s3-peers"
 def install_peers():
     if not os.path.exists(f"{PEERS}/bin/garage"):
         expect(shutil.which("micromamba"), "the other S3 servers come from conda-forge: install micromamba")
-        run("micromamba", "create", "-y", "-p", PEERS, "-c", "conda-forge", *PACKAGES, timeout=1800)
+        channel = ["--override-channels", "-c", "conda-forge"]
+        run("micromamba", "create", "-y", "-p", PEERS, *channel, *PACKAGES, timeout=1800)
 
 
 class S3Server:

@@ -82,7 +82,7 @@ class Site:
 
     def count(self, bucket):
         """Returns the number of objects according to the bucket's counters."""
-        self.must("HEAD", f"/{bucket}")
+        self.must("HEAD", f"/{bucket}", **{"read-stats": "true"})  # Ceph 20.2 sends the counters only on request.
         return self.local.objects
 
     def versions(self, bucket):
