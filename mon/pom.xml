@@ -21,8 +21,31 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-    <!-- The tests of the daemon run it with its manager, as every monitor's process does. -->
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- The monitor and the fixtures that the tests of the monitor and of the manager share. -->
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <includes>
+                <include>**/daemon/AbsentManager*.class</include>
+                <include>**/daemon/Fake*.class</include>
+                <include>**/daemon/TestMonitor*.class</include>
+                <include>**/daemon/*Fixture*.class</include>
+              </includes>
+              <!-- Maven resolves test dependencies even if it compiles no tests. The jar is empty then. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -18,28 +18,26 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection whose peer is a test. Records the sent messages. */
 public class FakeConnection implements Connection {
-    final List<Message> sent = new ArrayList<>();
+    public final List<Message> sent = new ArrayList<>();
     private final EntityName name;
     private final Bytes caps;
     private final EntityAddrs addrs;
-    long features = Elector.FEATURES;
-    long globalId = 5000;
+    public long features = Elector.FEATURES;
+    public long globalId = 5000;
 
     /** The key with which the peer has logged in. */
-    @Nullable
-    EntityAuth login;
+    public @Nullable EntityAuth login;
 
     /** The address of the socket, if the peer states another one. */
-    @Nullable
-    EntityAddr socket;
+    public @Nullable EntityAddr socket;
 
     /** The memory that each sent message takes, for a peer that does not read. */
-    long undeliveredBytesOfAMessage;
+    public long undeliveredBytesOfAMessage;
 
     private boolean closed;
     private @Nullable Object attachment;
 
-    FakeConnection(EntityName name, String caps, int port) {
+    public FakeConnection(EntityName name, String caps, int port) {
         this(name, caps, EntityAddrs.of(EntityAddr.msgr2("127.0.0.1", port, 7)));
     }
 
@@ -49,11 +47,11 @@ public class FakeConnection implements Connection {
         this.addrs = addrs;
     }
 
-    <M extends Message> List<M> sent(Class<M> kind) {
+    public <M extends Message> List<M> sent(Class<M> kind) {
         return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    <M extends Message> M last(Class<M> kind) {
+    public <M extends Message> M last(Class<M> kind) {
         List<M> all = sent(kind);
         if (all.isEmpty()) {
             throw new AssertionError("no " + kind.getSimpleName() + " was sent, but " + sent);

@@ -25,7 +25,13 @@ class FsAuthorizeTest {
     void createFileSystems() {
         mon.bootOsd(0);
         for (String name : List.of("a", "b")) {
-            mon.command("{\"prefix\":\"fs volume create\",\"name\":\"" + name + "\"}");
+            for (String command : List.of(
+                    "{'prefix':'osd pool create','pool':'cephfs.NAME.meta'}",
+                    "{'prefix':'osd pool create','pool':'cephfs.NAME.data'}",
+                    "{'prefix':'fs new','fs_name':'NAME','metadata':'cephfs.NAME.meta','data':'cephfs.NAME.data'}")) {
+                String json = command.replace("NAME", name).replace('\'', '"');
+                assertThat(mon.command(json).result()).isZero();
+            }
         }
     }
 

@@ -3,44 +3,21 @@ package io.spirula.mon.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
-import io.spirula.common.message.mon.ConfigMessage;
-import io.spirula.common.message.mon.MgrMapMessage;
 import io.spirula.common.message.mon.MonCommandAck;
-import io.spirula.common.message.mon.MonMapMessage;
-import io.spirula.common.message.mon.MonSubscribe;
-import io.spirula.common.message.mon.OsdMapMessage;
 import io.spirula.common.message.osd.OsdFailure;
 import io.spirula.common.message.osd.OsdPgCreated;
 import io.spirula.common.message.pg.OsdPgCreate2;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.PgId;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-class MonDaemonTest {
-    private final TestMonitor mon = new TestMonitor();
-
-    private OsdMap map() {
-        return mon.daemon.osdmap().map();
-    }
-
-    private static MonSubscribe subscribe(String what, long start, boolean onetime) {
-        return new MonSubscribe(Map.of(what, new MonSubscribe.Item(start, onetime)), "");
-    }
-
-    @Test
-    void aNewClusterHasOneRuleAndNoOsds() {
-        assertThat(map().epoch()).isEqualTo(1);
-        assertThat(mon.output("{\"prefix\":\"osd crush rule ls\"}")).isEqualTo("replicated_rule\n");
-        assertThat(mon.output("{\"prefix\":\"health\"}"))
-                .isEqualTo("HEALTH_WARN OSD count 0 < osd_pool_default_size 3\n");
+class MonDaemonTest extends MonitorFixture<TestMonitor> {
+    MonDaemonTest() {
+        super(new TestMonitor());
     }
 
     @Test
@@ -94,21 +71,6 @@ class MonDaemonTest {
         assertThat(ack.result()).isEqualTo(-13);
         assertThat(ack.text()).isEqualTo("access denied");
         assertThat(map().pools()).isEmpty();
-    }
-
-    @Test
-    void subscribersGetTheirMapsAndThenWhatChanges() {
-        mon.monitor.dispatch(mon.admin, subscribe("monmap", 0, false));
-        mon.monitor.dispatch(mon.admin, subscribe("mgrmap", 0, false));
-        mon.monitor.dispatch(mon.admin, subscribe("config", 0, false));
-        mon.monitor.dispatch(mon.admin, subscribe("osdmap", 0, false));
-        assertThat(mon.admin.sent(MonMapMessage.class)).hasSize(1);
-        assertThat(mon.admin.sent(MgrMapMessage.class)).hasSize(1);
-        assertThat(mon.admin.sent(ConfigMessage.class)).hasSize(1);
-        assertThat(mon.admin.last(OsdMapMessage.class).fulls()).containsOnlyKeys(1);
-        mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\"}");
-        assertThat(mon.admin.last(OsdMapMessage.class).incrementals()).containsOnlyKeys(2);
-        assertThat(mon.admin.last(OsdMapMessage.class).fulls()).isEmpty();
     }
 
     @Test
@@ -172,17 +134,6 @@ class MonDaemonTest {
                 .isZero();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"osd tree", "osd df", "osd crush tree"})
-    void treesRoundWeightsToEvenAndShowWeightSets(String prefix) {
-        mon.bootOsd(0);
-        mon.command("{\"prefix\":\"osd crush reweight\",\"name\":\"osd.0\",\"weight\":0.015625}");
-        mon.command("{\"prefix\":\"osd crush weight-set create-compat\"}");
-        assertThat(mon.output("{\"prefix\":\"" + prefix + "\"}")).contains("0.01562 ");
-        assertThat(mon.output("{\"prefix\":\"" + prefix + "\",\"format\":\"json\"}"))
-                .contains("\"pool_weights\":{\"(compat)\":[0.015625]}");
-    }
-
     @Test
     void commandsArePrintedAsUpstreamPrintsThem() {
         mon.bootOsd(0);
@@ -210,30 +161,6 @@ class MonDaemonTest {
                 .isEqualTo(
                         "e1: 1 mons at {a=v2:127.0.0.1:3300/0} removed_ranks: {}, election epoch 2, leader 0 a, quorum"
                                 + " 0 a\n");
-    }
-
-    @Test
-    void everyCommandIsDescribed() {
-        String all = mon.output("{\"prefix\":\"get_command_descriptions\"}");
-        assertThat(all)
-                .startsWith("{\"cmd000\":{\"sig\":[\"pg\",\"stat\"]")
-                .contains(
-                        "\"sig\":[\"osd\",\"pool\",\"rename\",{\"name\":\"srcpool\",\"type\":\"CephPoolname\"},{\"name\":\"destpool\",\"type\":\"CephPoolname\"}],\"help\":\"rename"
-                                + " <srcpool> to <destpool>\",\"module\":\"osd\",\"perm\":\"rw\",\"flags\":0}");
-    }
-
-    @Test
-    void oldMapsGoAndSubscribersFromBeforeStartWithAFullOne() {
-        for (int i = 0; i < 270; i++) {
-            mon.command("{\"prefix\":\"osd set\",\"key\":\"noout\"}");
-            mon.command("{\"prefix\":\"osd unset\",\"key\":\"noout\"}");
-            mon.pass(Duration.ofMillis(100)); // The manager reports which maps are still needed.
-        }
-        int oldest = (int) mon.daemon.osdmap().firstCommitted();
-        assertThat(oldest).isGreaterThan(2);
-        mon.monitor.dispatch(mon.admin, subscribe("osdmap", 2, true));
-        assertThat(mon.admin.sent(OsdMapMessage.class).get(0).fulls()).containsOnlyKeys(oldest);
-        assertThat(mon.admin.last(OsdMapMessage.class).incrementals()).containsKey(map().epoch());
     }
 
     @Test

@@ -64,7 +64,7 @@ class MultiStepRuleTest {
         }
         assertThat(map().crushMap().ruleNames()).hasSize(1);
         assertThat(map().pools()).isEmpty();
-        assertThat(mon.requiredFeatures).isZero();
+        assertThat(mon.messenger.requiredFeatures).isZero();
     }
 
     @Test
@@ -74,7 +74,7 @@ class MultiStepRuleTest {
         assertThat(mon.output("{\"prefix\":\"osd crush rule dump\",\"name\":\"pairs\",\"format\":\"json\"}"))
                 .contains("{\"op\":\"choosemsr\",\"num\":3,\"type\":\"host\"}")
                 .contains("{\"op\":\"choosemsr\",\"num\":2,\"type\":\"osd\"}");
-        assertThat(mon.requiredFeatures).isEqualTo(CrushFeatures.MSR);
+        assertThat(mon.messenger.requiredFeatures).isEqualTo(CrushFeatures.MSR);
         assertThat(mon.command("{\"prefix\":\"osd set-require-min-compat-client\",\"version\":\"luminous\"}")
                         .text())
                 .startsWith("osdmap current utilizes features that require squid");

@@ -5,17 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.ManualReactor;
-import io.spirula.common.message.mgr.MgrCommand;
-import io.spirula.common.message.mgr.MgrCommandReply;
-import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.message.mon.LogMessage;
-import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.mon.MonGetOsdMap;
 import io.spirula.common.message.mon.MonGetVersion;
 import io.spirula.common.message.mon.MonSubscribe;
@@ -24,7 +19,6 @@ import io.spirula.common.message.mon.PoolOp;
 import io.spirula.common.message.mon.PoolOpReply;
 import io.spirula.common.message.osd.OsdAlive;
 import io.spirula.common.message.osd.OsdFull;
-import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
@@ -45,21 +39,11 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that one key can harm neither the monitor nor the holders of other keys. */
-class TenantsTest {
-    private final TestMonitor mon = new TestMonitor();
-
-    private MonCommandAck run(FakeConnection who, String command) {
-        return mon.command(who, command.replace('\'', '"'), Bytes.EMPTY);
-    }
-
-    private FakeConnection tenant(String id, String osdCaps) {
-        run(mon.admin, "{'prefix':'auth add','entity':'client." + id + "','caps':['osd','" + osdCaps + "']}");
-        return new FakeConnection(EntityName.client(id), "profile rbd", 9100);
+class TenantsTest extends MonitorFixture<TestMonitor> {
+    TenantsTest() {
+        super(new TestMonitor());
     }
 
     private int snapshot(FakeConnection who, int op, long id, String namespace) {
@@ -107,79 +91,6 @@ class TenantsTest {
         run(mon.admin, "{'prefix':'fs new','fs_name':'f','metadata':'m','data':'p'}");
         assertThat(snapshot(tenant("a", "allow rw pool=p"), PoolOp.CREATE_UNMANAGED_SNAP, 0, ""))
                 .isEqualTo(-Errno.EOPNOTSUPP);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{'prefix':'log last','num':1e999}",
-                "{'prefix':'crash prune','keep':'999999999999999999'}",
-                "{'prefix':'osd blocklist','blocklistop':'add','addr':'1.2.3:0/1'}"
-            })
-    void valuesOutOfRangeAreRefused(String command) {
-        assertThat(run(mon.admin, command).result()).isEqualTo(-Errno.EINVAL);
-    }
-
-    @Test
-    void longListsAreRefused() {
-        String many = "{'prefix':'pg dump_stuck','stuckops':[" + "'stale',".repeat(10_000) + "'stale']}";
-        assertThat(run(mon.admin, many).result()).isEqualTo(-Errno.EINVAL);
-    }
-
-    @Test
-    void crashReportsAreBounded() {
-        List<Integer> results = IntStream.range(0, 80)
-                .mapToObj(id -> Json.object()
-                        .put("crash_id", "c" + id)
-                        .put("timestamp", "")
-                        .put("more", "x".repeat(id == 0 ? 70_000 : 60_000)))
-                .map(report -> mon.command(mon.admin, "{\"prefix\":\"crash post\"}", Json.render(report, "json"))
-                        .result())
-                .toList();
-        assertThat(results).startsWith(-Errno.EFBIG, 0).endsWith(-Errno.ENOSPC);
-    }
-
-    private int postCrash(FakeConnection sender, String id, String daemon, int bytes) {
-        Json report = Json.object()
-                .put("crash_id", id)
-                .put("timestamp", "")
-                .put("entity_name", daemon)
-                .put("more", "x".repeat(bytes));
-        return mon.command(sender, "{\"prefix\":\"crash post\"}", Json.render(report, "json"))
-                .result();
-    }
-
-    @Test
-    void aDaemonThatCrashesAgainAndAgainDisplacesOnlyItsOwnReports() {
-        postCrash(mon.admin, "c0", "osd.0", 10);
-        for (int id = 100; id < 180; id++) {
-            assertThat(postCrash(mon.admin, "c" + id, "osd.1", 60_000)).isZero();
-        }
-        assertThat(mon.output("{\"prefix\":\"crash ls\"}"))
-                .contains("c0 ", "c179")
-                .doesNotContain("c100");
-    }
-
-    @Test
-    void aReportThatIsPostedAgainStaysArchived() {
-        postCrash(mon.admin, "c", "osd.0", 0);
-        run(mon.admin, "{'prefix':'crash archive-all'}");
-        assertThat(postCrash(mon.admin, "c", "osd.0", 0)).isZero();
-        assertThat(mon.output("{\"prefix\":\"crash ls-new\"}")).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "osd.0, allow profile osd, true",
-        "mds.a, allow profile mds, true",
-        "client.rgw.a, allow rw, true",
-        "client.rgw.a, allow r, false",
-        "client.app, allow rw, false"
-    })
-    void onlyDaemonsPostCrashReportsWithoutMgrCaps(String name, String caps, boolean isAllowed) {
-        FakeConnection sender = new FakeConnection(EntityName.parse(name), caps, 7777);
-        assertThat(postCrash(sender, "c", name, 0)).isEqualTo(isAllowed ? 0 : -Errno.EACCES);
-        assertThat(run(sender, "{'prefix':'crash rm','id':'c'}").result()).isEqualTo(-Errno.EACCES);
     }
 
     @Test
@@ -318,20 +229,6 @@ class TenantsTest {
     }
 
     @Test
-    void aTenantNeitherBlocklistsAGatewayNorPosesAsOne() {
-        run(mon.admin, "{'prefix':'auth add','entity':'client.gateway','caps':['mon','allow rw']}");
-        Map.of("gateway", "192.0.2.1", "b", "192.0.2.2")
-                .forEach((id, host) -> mon.toManager(
-                        new FakeConnection(EntityName.client(id), "", EntityAddrs.of(EntityAddr.msgr2(host, 0, 7))),
-                        new MgrOpen(id, "rgw", new MgrOpen.Service(Map.of(), Map.of()), Bytes.EMPTY, Bytes.EMPTY)));
-        FakeConnection a = tenant("a", "profile rbd");
-        String add = "{'prefix':'osd blocklist','blocklistop':'add','addr':'192.0.2.";
-        assertThat(run(a, add + "1:0/7'}").result()).isEqualTo(-Errno.EACCES);
-        assertThat(run(a, add + "2:0/7'}").result()).isZero();
-        assertThat(run(mon.admin, add + "1:0/7'}").result()).isZero();
-    }
-
-    @Test
     void theOwnersOfSnapshotsAreRemovedWithTheirPool() {
         run(mon.admin, "{'prefix':'osd pool create','pool':'p'}");
         String key = "1_" + create(tenant("a", "profile rbd pool=p namespace=a"), "");
@@ -366,70 +263,12 @@ class TenantsTest {
                 .doesNotContain("marker");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"plain", "json"})
-    void paddingDoesNotMultiplyWhatAClientHasReported(String format) {
-        for (int i = 0; i < 50; i++) {
-            Json report = Json.object()
-                    .put("crash_id", "c".repeat(i == 0 ? 20_000 : i))
-                    .put("timestamp", "")
-                    .put("more", List.of(i));
-            mon.command(mon.admin, "{\"prefix\":\"crash post\"}", Json.render(report, "json"));
-        }
-        assertThat(run(mon.admin, "{'prefix':'crash ls','format':'" + format + "'}")
-                        .output()
-                        .size())
-                .isBetween(20_000, 120_000);
-    }
-
-    @Test
-    void theTicketOfARemovedKeyRunsNoCommandOfTheManager() {
-        var a = new FakeConnection(EntityName.client("a"), "allow r", 9100);
-        for (String verb : List.of("add", "rm")) {
-            run(mon.admin, "{'prefix':'auth " + verb + "','entity':'client.a','caps':['mgr','allow r']}");
-            mon.toManager(a, new MgrCommand(1, TestMonitor.FSID, List.of("{\"prefix\":\"pg stat\"}"), Bytes.EMPTY));
-            mon.reactor.settle();
-        }
-        assertThat(a.sent(MgrCommandReply.class)).map(MgrCommandReply::result).containsExactly(0, -Errno.EACCES);
-    }
-
     @Test
     void aSessionWithoutALoginManagesNoSnapshots() {
         run(mon.admin, "{'prefix':'osd pool create','pool':'p'}");
         long id = create(tenant("a", "profile rbd pool=p"), "");
         assertThat(remove(new FakeConnection(EntityName.client("a"), "", 9100), id, ""))
                 .isEqualTo(-Errno.EPERM);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"plain", "json"})
-    void theStatusShowsATaskOnlyToKeysThatMayListIt(String format) {
-        mon.mgr().progress().report("t", "marker", Map.of("pool_name", "p", "pool_namespace", ""), 0);
-        String status = "{'prefix':'status','format':'" + format + "'}";
-        for (String id : List.of("p", "q")) {
-            run(
-                    mon.admin,
-                    "{'prefix':'auth add','entity':'client." + id + "','caps':['mgr','profile rbd pool=" + id + "']}");
-            var reader = new FakeConnection(EntityName.client(id), "profile rbd", 9100);
-            assertThat(run(reader, status).output().utf8().contains("marker")).isEqualTo(id.equals("p"));
-        }
-        assertThat(run(mon.admin, status).output().utf8()).contains("marker");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"[[]]", "[{}]", "{\"a\":1}"})
-    void aNestedCrashReportIsRefusedBecauseItsTreeIsFarLargerThanItsText(String value) {
-        Json report = Json.object().put("crash_id", "c").put("timestamp", "").put("more", Json.raw(value));
-        MonCommandAck ack = mon.command(mon.admin, "{\"prefix\":\"crash post\"}", Json.render(report, "json"));
-        assertThat(ack.text()).startsWith("malformed crash metadata");
-        assertThat(run(mon.admin, "{'prefix':'crash ls'}").output().size()).isZero();
-    }
-
-    @Test
-    void aCrashReportWithOddCharactersIsStored() {
-        String report = "{\"crash_id\":\"\\ud800\",\"timestamp\":\"\",\"backtrace\":[\"a\",\"b\"]}";
-        mon.command(mon.admin, "{\"prefix\":\"crash post\"}", Bytes.of(report));
-        assertThat(mon.output("{\"prefix\":\"crash stat\"}")).startsWith("1 crashes");
     }
 
     @Test

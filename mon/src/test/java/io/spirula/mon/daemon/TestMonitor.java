@@ -5,37 +5,26 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.env.Clock;
 import io.spirula.common.env.ManualReactor;
-import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.CompatSet;
-import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.MonCommand;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.osd.OsdBoot;
 import io.spirula.common.message.osd.OsdSuperblock;
-import io.spirula.common.mgrlink.MgrToMonInterface;
 import io.spirula.common.mgrlink.MonToMgrInterface;
-import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
-import io.spirula.common.msgr.Messenger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
-import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
-import io.spirula.mgr.daemon.MgrDaemon;
-import io.spirula.mgr.daemon.ModuleClientFactories;
-import io.spirula.mgr.prometheus.PrometheusModule;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,43 +32,32 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete monitor and its manager on one thread, with simulated time and a store in memory. The test acts as all
- * clients and daemons.
+ * A complete monitor on one thread, with simulated time and a store in memory. The test acts as all clients and
+ * daemons. The monitor hosts an {@link AbsentManager}; {@code TestManager} in the module mgr adds the real one.
  */
-final class TestMonitor {
-    static final Uuid FSID = Uuid.parse("00000000-1111-2222-3333-444444444444");
+public class TestMonitor {
+    public static final Uuid FSID = Uuid.parse("00000000-1111-2222-3333-444444444444");
 
-    final ManualReactor reactor = new ManualReactor();
-    final KeyValueStore store;
-    final FakeConnection admin = new FakeConnection(EntityName.client("admin"), "allow *", 9999);
-    Dispatcher monitor = (c, m) -> {};
-    Dispatcher manager = (c, m) -> {};
-    private final ModuleClientFactories clients;
-    private @Nullable MgrDaemon mgr;
+    public final ManualReactor reactor;
+    public final KeyValueStore store;
+    public final FakeConnection admin = new FakeConnection(EntityName.client("admin"), "allow *", 9999);
+    public final FakeMessenger messenger = new FakeMessenger();
+    public final Dispatcher monitor;
+    public final MonDaemon daemon;
     private @Nullable Config managerConfig;
-    MonDaemon daemon;
-    /** The features that the monitor requires of its peers. */
-    long requiredFeatures;
-
     private long tid;
 
-    /** The tasks that wait while the manager is stalled, otherwise null. */
-    private @Nullable List<Runnable> stalledTasks;
-
-    TestMonitor() {
+    public TestMonitor() {
         this(new MemoryKeyValueStore(), true);
     }
 
-    TestMonitor(ModuleClientFactories clients) {
-        this(new MemoryKeyValueStore(), true, clients);
+    public TestMonitor(KeyValueStore store, boolean isNew) {
+        this(store, isNew, new ManualReactor(), AbsentManager.FACTORY);
     }
 
-    TestMonitor(KeyValueStore store, boolean isNew) {
-        this(store, isNew, ModuleClientFactories.NONE);
-    }
-
-    private TestMonitor(KeyValueStore store, boolean isNew, ModuleClientFactories clients) {
-        this.clients = clients;
+    protected TestMonitor(
+            KeyValueStore store, boolean isNew, ManualReactor reactor, MonToMgrInterface.Factory manager) {
+        this.reactor = reactor;
         this.store = store;
         if (isNew) {
             MonMap map = MonMap.of(
@@ -92,12 +70,13 @@ final class TestMonitor {
                     CryptoKey.generate(new Random(5), reactor.clock().now()));
             MonDaemon.makeStore(store, map, keyring);
         }
-        daemon = new MonDaemon("a", env());
+        daemon = new MonDaemon("a", env(manager));
         daemon.start();
         reactor.settle();
+        monitor = messenger.dispatcher;
     }
 
-    private MonDaemon.Env env() {
+    private MonDaemon.Env env(MonToMgrInterface.Factory manager) {
         CephConf conf = CephConf.parse("""
             [global]
             osd pool default pg num = 8
@@ -114,158 +93,37 @@ final class TestMonitor {
                     store.apply(t);
                     reactor.execute(done);
                 },
-                (self, options, client, server) -> new FakeMessenger(true),
+                (self, options, client, server) -> messenger,
                 Config.of(new EntityName(EntityType.MON, "a"), conf),
                 Map.of("hostname", "here"),
-                this::createManager);
+                (link, context) -> {
+                    managerConfig = context.config();
+                    return manager.create(link, context);
+                });
     }
 
-    private MgrDaemon createManager(MgrToMonInterface link, MonToMgrInterface.StartupContext context) {
-        var env = new MgrDaemon.Env(
-                new ManagerReactor(),
-                new Random(2),
-                (self, options, client, server) -> new FakeMessenger(false),
-                clients);
-        mgr = new MgrDaemon(env, link, context);
-        managerConfig = context.config();
-        return mgr;
-    }
-
-    Config managerConfig() {
+    public Config managerConfig() {
         return Objects.requireNonNull(managerConfig);
     }
 
-    MgrDaemon mgr() {
-        return Objects.requireNonNull(mgr);
-    }
-
-    /** Returns the state for a page with metrics. */
-    PrometheusModule.ScrapeSnapshot metrics() {
-        List<PrometheusModule.ScrapeSnapshot> read = new ArrayList<>();
-        mgr().prometheus().read(read::add);
-        reactor.settle();
-        return read.getFirst();
-    }
-
-    /** Passes a message to the manager, and runs the tasks that follow from it. */
-    void toManager(Connection from, Message message) {
-        manager.dispatch(from, message);
-        reactor.settle();
-    }
-
-    /** Holds the manager's tasks back until {@link #resumeManager}, as a slow module would. */
-    void stallManager() {
-        stalledTasks = new ArrayList<>();
-    }
-
-    void resumeManager() {
-        Objects.requireNonNull(stalledTasks).forEach(reactor::execute);
-        stalledTasks = null;
-        reactor.settle();
-    }
-
-    private final class ManagerReactor implements Reactor {
-        private void runOrHold(Runnable task) {
-            if (stalledTasks == null) {
-                task.run();
-            } else {
-                stalledTasks.add(task);
-            }
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            reactor.execute(() -> runOrHold(task));
-        }
-
-        @Override
-        public Timer schedule(Duration delay, Runnable task) {
-            return reactor.schedule(delay, () -> runOrHold(task));
-        }
-
-        @Override
-        public Clock clock() {
-            return reactor.clock();
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return true;
-        }
-    }
-
-    private final class FakeMessenger implements Messenger {
-        private final boolean isMonitor;
-        private EntityAddrs addrs = EntityAddrs.NONE;
-
-        FakeMessenger(boolean isMonitor) {
-            this.isMonitor = isMonitor;
-        }
-
-        @Override
-        public void setDispatcher(Dispatcher dispatcher) {
-            if (isMonitor) {
-                monitor = dispatcher;
-            } else {
-                manager = dispatcher;
-            }
-        }
-
-        @Override
-        public void bind(EntityAddr address, EntityAddr announced) {
-            addrs = EntityAddrs.of(address.port() == 0 ? address.withPort(6800) : address);
-        }
-
-        @Override
-        public void requireFeatures(long features) {
-            if (isMonitor) {
-                requiredFeatures = features;
-            }
-        }
-
-        @Override
-        public void rebind(int nonce) {}
-
-        @Override
-        public EntityAddrs addrs() {
-            return addrs;
-        }
-
-        @Override
-        public EntityId self() {
-            return new EntityId(EntityType.MON, 0);
-        }
-
-        @Override
-        public void setSelf(EntityId self) {}
-
-        @Override
-        public Connection connect(EntityType peerType, EntityAddrs peer) {
-            throw new AssertionError("a monitor alone connects to nobody");
-        }
-
-        @Override
-        public void shutdown() {}
-    }
-
     /** Sends a command over a connection and returns the reply. */
-    MonCommandAck command(FakeConnection who, String json, Bytes input) {
+    public MonCommandAck command(FakeConnection who, String json, Bytes input) {
         monitor.dispatch(who, new MonCommand(++tid, 0, FSID, List.of(json), input));
         reactor.settle();
         return who.last(MonCommandAck.class);
     }
 
-    MonCommandAck command(String json) {
+    public MonCommandAck command(String json) {
         return command(admin, json, Bytes.EMPTY);
     }
 
     /** Returns the output of a command. */
-    String output(String json) {
+    public String output(String json) {
         return command(json).output().utf8();
     }
 
     /** Creates an OSD and marks it up. Returns its connection. */
-    FakeConnection bootOsd(int osd) {
+    public FakeConnection bootOsd(int osd) {
         Uuid uuid = Uuid.parse("aaaaaaaa-0000-4000-8000-00000000000" + osd);
         command("{\"prefix\":\"osd new\",\"uuid\":\"" + uuid + "\",\"id\":" + osd + "}");
         command("{\"prefix\":\"osd crush create-or-move\",\"id\":" + osd
@@ -273,7 +131,7 @@ final class TestMonitor {
         return boot(osd, uuid);
     }
 
-    FakeConnection boot(int osd, Uuid uuid) {
+    public FakeConnection boot(int osd, Uuid uuid) {
         return boot(osd, uuid, 1);
     }
 
@@ -282,7 +140,7 @@ final class TestMonitor {
      *
      * @param newest the epoch of the newest map that the OSD has
      */
-    FakeConnection boot(int osd, Uuid uuid, int newest) {
+    public FakeConnection boot(int osd, Uuid uuid, int newest) {
         FakeConnection c = new FakeConnection(
                 new EntityName(EntityType.OSD, Integer.toString(osd)), "allow profile osd", 7000 + osd);
         OsdSuperblock superblock = new OsdSuperblock(
@@ -316,7 +174,7 @@ final class TestMonitor {
         return c;
     }
 
-    void pass(Duration time) {
+    public void pass(Duration time) {
         reactor.pass(time);
     }
 }

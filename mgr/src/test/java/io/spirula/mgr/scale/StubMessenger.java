@@ -1,4 +1,4 @@
-package io.spirula.mon.scale;
+package io.spirula.mgr.scale;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;

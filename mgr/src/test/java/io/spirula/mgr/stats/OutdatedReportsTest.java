@@ -1,4 +1,4 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +13,9 @@ import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.PgId;
+import io.spirula.mgr.daemon.TestManager;
+import io.spirula.mon.daemon.FakeConnection;
+import io.spirula.mon.daemon.TestMonitor;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what the manager keeps of an OSD that hangs or loses power, so that its connection stays open. */
 class OutdatedReportsTest {
-    private final TestMonitor mon = new TestMonitor();
+    private final TestManager mon = new TestManager();
     private final FakeConnection osd = mon.bootOsd(0);
 
     @BeforeEach
@@ -107,9 +110,9 @@ class OutdatedReportsTest {
     @Test
     void theEndOfTheOldConnectionKeepsTheConfigurationOfTheNewInstance() {
         FakeConnection next = restart();
-        mon.manager.reset(osd);
+        mon.manager().reset(osd);
         assertThat(mon.mgr().reports().configs().of("osd.0")).isNotNull();
-        mon.manager.reset(next);
+        mon.manager().reset(next);
         assertThat(mon.mgr().reports().configs().of("osd.0")).isNull();
     }
 }

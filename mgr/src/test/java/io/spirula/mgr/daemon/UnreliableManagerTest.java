@@ -1,4 +1,4 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +15,8 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
+import io.spirula.mon.daemon.FakeConnection;
+import io.spirula.mon.daemon.TestMonitor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,10 @@ import org.junit.jupiter.api.Test;
 class UnreliableManagerTest {
     private static final String PURGE = "{'prefix':'osd purge','id':1}";
 
-    private final TestMonitor mon = new TestMonitor();
+    /** The most calls of the manager that may wait for the monitor's reactor. */
+    private static final int OFFERED_MAX = 10_000;
+
+    private final TestManager mon = new TestManager();
     private final FakeConnection osd = mon.bootOsd(0);
 
     /** Creates a clean, empty pool that does not need osd.1, which is down. */
@@ -188,15 +193,15 @@ class UnreliableManagerTest {
                 .store()
                 .monitor()
                 .readLog("audit", LogEntry.Level.DEBUG, 1, entries -> answers.incrementAndGet());
-        for (int i = 0; i < EmbeddedManagerHost.OFFERED_MAX + 3; i++) {
+        for (int i = 0; i < OFFERED_MAX + 3; i++) {
             read.run();
         }
         mon.pass(Duration.ofSeconds(6));
-        assertThat(answers).hasValue(EmbeddedManagerHost.OFFERED_MAX);
+        assertThat(answers).hasValue(OFFERED_MAX);
         assertThat(run("{'prefix':'log last'}").output().utf8()).contains("has dropped 3 of the manager's calls");
 
         read.run();
         mon.reactor.settle();
-        assertThat(answers).hasValue(EmbeddedManagerHost.OFFERED_MAX + 1);
+        assertThat(answers).hasValue(OFFERED_MAX + 1);
     }
 }

@@ -1,4 +1,4 @@
-package io.spirula.mon.scale;
+package io.spirula.mgr.scale;
 
 import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.StatsReportFilter;

@@ -1,4 +1,4 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.prometheus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,9 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.PgId;
+import io.spirula.mgr.daemon.TestManager;
+import io.spirula.mon.daemon.FakeConnection;
+import io.spirula.mon.daemon.TestMonitor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MetricsModuleTest {
-    private final TestMonitor mon = new TestMonitor();
+    private final TestManager mon = new TestManager();
 
     private String page() {
         mon.pass(Duration.ofSeconds(6)); // Health is determined every 5 seconds.

@@ -1,4 +1,4 @@
-package io.spirula.mon.scale;
+package io.spirula.mgr.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

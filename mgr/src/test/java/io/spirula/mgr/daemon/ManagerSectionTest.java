@@ -1,4 +1,4 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ class ManagerSectionTest {
 
     @Test
     void healthChecksOfPgStatisticsHonorTheSection() {
-        TestMonitor mon = new TestMonitor();
+        TestManager mon = new TestManager();
         mon.bootOsd(0);
         assertThat(mon.output(HEALTH)).contains("TOO_FEW_OSDS");
         mon.command("""

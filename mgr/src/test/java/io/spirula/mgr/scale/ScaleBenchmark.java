@@ -1,7 +1,7 @@
-package io.spirula.mon.scale;
+package io.spirula.mgr.scale;
 
 import io.spirula.common.command.Json;
-import io.spirula.mon.scale.MeteredReactor.Cost;
+import io.spirula.mgr.scale.MeteredReactor.Cost;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import java.lang.management.ManagementFactory;

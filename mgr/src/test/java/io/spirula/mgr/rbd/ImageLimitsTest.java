@@ -1,4 +1,4 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.rbd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,8 +9,9 @@ import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.daemon.ModuleClientFactories;
-import io.spirula.mgr.rbd.ImageSpec;
-import io.spirula.mgr.rbd.RbdBackend;
+import io.spirula.mgr.daemon.TestManager;
+import io.spirula.mon.daemon.FakeConnection;
+import io.spirula.mon.daemon.TestMonitor;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the tasks and schedules of one tenant do not use up the limits of other tenants. */
 class ImageLimitsTest {
-    private final TestMonitor mon = new TestMonitor(new ModuleClientFactories((config, clock) -> images(), null));
+    private final TestManager mon = new TestManager(new ModuleClientFactories((config, clock) -> images(), null));
     private final List<CompletableFuture<RbdBackend.PrecheckResult>> lookups = new ArrayList<>();
     private final List<Object> snapshots = new ArrayList<>();
     private RbdBackend.MirroredImageListing listing = new RbdBackend.MirroredImageListing(List.of(), Map.of());

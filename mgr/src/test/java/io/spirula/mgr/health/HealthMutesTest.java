@@ -1,17 +1,19 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.mon.MonCommandAck;
+import io.spirula.mgr.daemon.TestManager;
+import io.spirula.mon.daemon.TestMonitor;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class HealthMutesTest {
-    private final TestMonitor mon = new TestMonitor();
+    private final TestManager mon = new TestManager();
 
     @BeforeEach
     void threeOsds() {

@@ -1,4 +1,4 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,8 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.PgId;
+import io.spirula.mon.daemon.FakeConnection;
+import io.spirula.mon.daemon.TestMonitor;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the commands of the manager that change maps and options through commands of the monitor. */
 class ManagerChangeApplierTest {
-    private final TestMonitor mon = new TestMonitor();
+    private final TestManager mon = new TestManager();
 
     private MonCommandAck run(String command) {
         MonCommandAck reply = mon.command(command.replace('\'', '"'));

@@ -1,10 +1,11 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.module;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.daemon.ModuleClientFactories;
+import io.spirula.mgr.daemon.TestManager;
 import io.spirula.mgr.rbd.RbdBackend;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -16,7 +17,7 @@ class FailedModuleTest {
     private int connections;
     private boolean isBroken = true;
     private boolean lacksClass;
-    private final TestMonitor mon = new TestMonitor(new ModuleClientFactories((config, clock) -> connect(), null));
+    private final TestManager mon = new TestManager(new ModuleClientFactories((config, clock) -> connect(), null));
 
     private RbdBackend connect() {
         connections++;

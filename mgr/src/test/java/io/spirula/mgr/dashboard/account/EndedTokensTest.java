@@ -1,12 +1,11 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.dashboard.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.oidc.OidcClaims;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
-import io.spirula.mgr.dashboard.account.DashboardUser;
-import io.spirula.mgr.dashboard.account.DashboardUserStore;
+import io.spirula.mgr.daemon.TestManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class EndedTokensTest {
     @Test
     void theListIsBoundedAndNoEndedTokenBecomesValid() {
-        TestMonitor mon = new TestMonitor();
+        TestManager mon = new TestManager();
         mon.command(
                 mon.admin, "{\"prefix\":\"dashboard ac-user-create\",\"username\":\"anna\"}", Bytes.of("long enough"));
         ModuleConfigKeyStore store = mon.mgr().store();
@@ -42,7 +41,7 @@ class EndedTokensTest {
 
     @Test
     void aLoginThatOverlapsAChangeOfThePasswordGetsNoValidToken() {
-        TestMonitor mon = new TestMonitor();
+        TestManager mon = new TestManager();
         String command = "{\"prefix\":\"dashboard ac-user-%s\",\"username\":\"anna\"}";
         mon.command(mon.admin, command.formatted("create"), Bytes.of("long enough"));
         ModuleConfigKeyStore store = mon.mgr().store();
@@ -56,7 +55,7 @@ class EndedTokensTest {
 
     @Test
     void aSessionFromSingleSignOnExpiresAndLeavesTheStore() {
-        TestMonitor mon = new TestMonitor();
+        TestManager mon = new TestManager();
         mon.output("{\"prefix\":\"dashboard sso setup oidc\",\"issuer\":\"https://id.example\",\"client_id\":\"c\"}");
         ModuleConfigKeyStore store = mon.mgr().store();
         DashboardUserStore accounts = new DashboardUserStore(store, mon.reactor.clock(), new Random(1));

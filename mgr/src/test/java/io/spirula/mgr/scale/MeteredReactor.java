@@ -1,4 +1,4 @@
-package io.spirula.mon.scale;
+package io.spirula.mgr.scale;
 
 import com.sun.management.ThreadMXBean;
 import io.spirula.common.env.Clock;

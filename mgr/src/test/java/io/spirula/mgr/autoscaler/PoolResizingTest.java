@@ -1,4 +1,4 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.autoscaler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +14,9 @@ import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.PgId;
+import io.spirula.mgr.daemon.TestManager;
+import io.spirula.mon.daemon.FakeConnection;
+import io.spirula.mon.daemon.TestMonitor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class PoolResizingTest {
     private static final long CLEAN = PgState.ACTIVE | PgState.CLEAN;
 
-    private final TestMonitor mon = new TestMonitor();
+    private final TestManager mon = new TestManager();
     private final FakeConnection osd = mon.bootOsd(0);
     private long sequence;
 

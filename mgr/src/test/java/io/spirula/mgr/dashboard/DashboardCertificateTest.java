@@ -1,10 +1,11 @@
-package io.spirula.mon.daemon;
+package io.spirula.mgr.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.mgr.daemon.TestManager;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class DashboardCertificateTest {
     private static final Duration TICK = Duration.ofSeconds(6);
 
-    private final TestMonitor mon = new TestMonitor();
+    private final TestManager mon = new TestManager();
     private final ServerCertificate renewed =
             ServerCertificate.selfSigned("a", List.of(), Instant.EPOCH, BigInteger.ONE);
 
