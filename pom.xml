@@ -34,6 +34,7 @@
     <module>osd</module>
     <module>mds</module>
     <module>rgw</module>
+    <module>testing/rados</module>
     <module>testing</module>
     <module>tools</module>
     <module>tools/packaging</module>

@@ -36,6 +36,7 @@
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-containers</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-rados</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-simulator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-tools</artifactId><version>${project.version}</version></dependency>
     </dependencies>

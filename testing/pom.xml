@@ -21,17 +21,8 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId></dependency>
-    <!-- All stores are in memory. RocksDB and the compressors would add 80 MB to every application's tests. -->
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId>
-      <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId>
-      <exclusions>
-        <exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion>
-        <exclusion><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></exclusion>
-        <exclusion><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-rados</artifactId></dependency>
+    <!-- The gateway's store is in memory, so applications' tests need no RocksDB. -->
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId>
       <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>
     </dependency>

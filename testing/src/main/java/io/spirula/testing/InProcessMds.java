@@ -11,6 +11,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.mds.daemon.MdsDaemon;
 import io.spirula.mds.daemon.MdsException;
+import io.spirula.testing.rados.ClusterBlueprint;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;

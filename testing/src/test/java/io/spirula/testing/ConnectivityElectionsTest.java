@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.Rados;
+import io.spirula.testing.rados.RadosCluster;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
@@ -37,7 +38,7 @@ class ConnectivityElectionsTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        InProcessCluster.await(what, condition, () -> "");
+        RadosCluster.await(what, condition, () -> "");
     }
 
     /**

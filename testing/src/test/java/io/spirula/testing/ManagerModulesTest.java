@@ -8,6 +8,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
+import io.spirula.testing.rados.RadosCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,7 @@ class ManagerModulesTest {
         assertThat(run(rados, "{'prefix':'rbd task add remove','image_spec':'images/disk'}"))
                 .contains("Removing image images/disk");
 
-        InProcessCluster.await(
+        RadosCluster.await(
                 "the task has ended",
                 () -> run(rados, "{'prefix':'rbd task list'}").strip().equals("[]"),
                 () -> "");
@@ -48,7 +49,7 @@ class ManagerModulesTest {
     @Test
     void aSubvolumeIsCreatedInANewVolume(Rados rados) {
         run(rados, "{'prefix':'fs volume create','name':'files'}");
-        InProcessCluster.await(
+        RadosCluster.await(
                 "the metadata server is active",
                 () -> run(rados, "{'prefix':'fs status'}").contains("active"),
                 () -> "");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.Rados;
+import io.spirula.testing.rados.RadosCluster;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,7 @@ class SeveralMonitorsTest {
                 Rados third = cluster.client().monHost(cluster.monHost(2)).connect()) {
             assertThat(second.fsid()).isEqualTo(third.fsid());
             String[] said = {""};
-            InProcessCluster.await(
+            RadosCluster.await(
                     "the leader has heard of three clients and more",
                     () -> {
                         said[0] = first.monCommand("{\"prefix\":\"features\",\"format\":\"json\"}")
@@ -95,7 +96,7 @@ class SeveralMonitorsTest {
     }
 
     private static void awaitManagers(Rados rados, String line) {
-        InProcessCluster.await(
+        RadosCluster.await(
                 "the status has " + line,
                 () -> Pattern.compile(line)
                         .matcher(output(rados, "status", "plain"))

@@ -12,7 +12,7 @@ import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
-import io.spirula.testing.ClusterBlueprint;
+import io.spirula.testing.rados.ClusterBlueprint;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Map;

@@ -26,7 +26,7 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
-import io.spirula.testing.ClusterBlueprint;
+import io.spirula.testing.rados.ClusterBlueprint;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
-import io.spirula.testing.ClusterBlueprint;
+import io.spirula.testing.rados.ClusterBlueprint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

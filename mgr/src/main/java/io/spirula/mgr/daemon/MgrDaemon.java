@@ -185,6 +185,12 @@ public final class MgrDaemon implements MonToMgrInterface {
         return (link, context) -> new MgrDaemon(env, link, context);
     }
 
+    /** Returns the factory of a manager whose modules use real clients of the cluster. */
+    public static Factory factory(
+            Reactor reactor, RandomGenerator random, MessengerFactory messengers, Consumer<Throwable> failureObserver) {
+        return factory(new Env(reactor, random, messengers, ModuleClientFactories.REAL, failureObserver));
+    }
+
     /** Returns the signatures of all commands that the manager serves. */
     public static Stream<CommandSpec> specs() {
         return new CommandCatalog(MgrDaemon.class).specs();

@@ -39,7 +39,7 @@ import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimMessenger;
 import io.spirula.simulator.SimulationFailure;
-import io.spirula.testing.ClusterBlueprint;
+import io.spirula.testing.rados.ClusterBlueprint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -22,7 +22,7 @@ import io.spirula.mds.rank.Rank;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimulationFailure;
-import io.spirula.testing.ClusterBlueprint;
+import io.spirula.testing.rados.ClusterBlueprint;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -23,7 +23,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimMessenger;
-import io.spirula.testing.ClusterBlueprint;
+import io.spirula.testing.rados.ClusterBlueprint;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -83,8 +83,7 @@ final class PublicApi {
             "testing/containers");
 
     /** The files in those packages that only Spirula's own modules use. */
-    private static final Set<String> INTERNAL =
-            Set.of("RadosInternals", "ClusterBlueprint", "FreePorts", "package-info");
+    private static final Set<String> INTERNAL = Set.of("RadosInternals", "package-info");
 
     /** The types with which applications extend the OSD. */
     private static final List<Class<?>> EXTENSIONS = List.of(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.spirula.it.interop.Await;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

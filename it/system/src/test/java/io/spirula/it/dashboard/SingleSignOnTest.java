@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.spirula.it.interop.Await;
 import io.spirula.it.tier.SystemTier;
-import io.spirula.testing.FreePorts;
 import io.spirula.testing.InProcessCluster;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

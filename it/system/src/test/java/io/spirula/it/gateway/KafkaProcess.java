@@ -3,7 +3,7 @@ package io.spirula.it.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.http.TestCertificate;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

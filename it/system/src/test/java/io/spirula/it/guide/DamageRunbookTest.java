@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.spirula.it.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.tier.SystemTier;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;
 import io.spirula.librados.Watch;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.it.tier.SystemTier;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

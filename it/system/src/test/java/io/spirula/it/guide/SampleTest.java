@@ -114,6 +114,7 @@ class SampleTest {
                 "mds",
                 "osd",
                 "rgw",
+                "testing/rados",
                 "testing")) {
             install(repository, "spirula-" + module.replace('/', '-'), ROOT.resolve(module));
         }

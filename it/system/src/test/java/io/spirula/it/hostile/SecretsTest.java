@@ -16,7 +16,7 @@ import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.message.UriEncoding;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;

@@ -12,7 +12,7 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

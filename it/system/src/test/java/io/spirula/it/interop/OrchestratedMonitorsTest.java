@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.security.auth.module.UnixSystem;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.tier.SystemTier;
-import io.spirula.testing.ClusterBlueprint;
+import io.spirula.testing.rados.ClusterBlueprint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.spirula.it.interop;
 
 import io.spirula.it.tier.UpstreamRelease;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.spirula.it.interop;
 
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import io.spirula.tools.vstart.Vstart;
 import java.io.ByteArrayOutputStream;

@@ -10,7 +10,7 @@ import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

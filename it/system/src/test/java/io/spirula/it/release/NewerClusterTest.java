@@ -20,7 +20,7 @@ import io.spirula.it.tier.UpstreamRelease;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
-import io.spirula.testing.FreePorts;
+import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -85,6 +85,7 @@ class ArchitectureTest {
         "mds,     'console,mon,mgr,osd,rgw,tools,testing,simulator,it,erasure'",
         "tools,   'testing,simulator,it'",
         "testing, 'simulator,it'",
+        "testing.rados, 'console,rbd,mgr,rgw,mds,tools'",
         "simulator, 'tools,it'",
     })
     void modulesKnowOnlyWhatLiesBelowThem(String module, String strangers) {

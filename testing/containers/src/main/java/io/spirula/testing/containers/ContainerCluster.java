@@ -5,7 +5,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
-import io.spirula.testing.ClusterBlueprint;
+import io.spirula.testing.rados.ClusterBlueprint;
 import io.spirula.tools.vstart.ClusterHealthChecker;
 import java.io.IOException;
 import java.io.UncheckedIOException;

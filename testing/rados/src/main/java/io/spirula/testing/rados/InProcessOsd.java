@@ -1,4 +1,4 @@
-package io.spirula.testing;
+package io.spirula.testing.rados;
 
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.config.Config;

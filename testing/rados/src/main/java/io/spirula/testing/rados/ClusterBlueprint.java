@@ -1,4 +1,4 @@
-package io.spirula.testing;
+package io.spirula.testing.rados;
 
 import static io.spirula.common.config.GlobalConf.AUTH_CLIENT_REQUIRED;
 import static io.spirula.common.config.GlobalConf.AUTH_CLUSTER_REQUIRED;

@@ -1,12 +1,10 @@
-package io.spirula.testing;
+package io.spirula.testing.rados;
 
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
-import io.spirula.mgr.daemon.MgrDaemon;
-import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.mon.quorum.MonState;
@@ -22,16 +20,23 @@ final class InProcessMonitor {
     private final NettyReactor reactor;
     private final NettyReactor managerReactor;
     private final RandomGenerator random;
+    private final MonMain.ManagerProvider manager;
     private MemoryKeyValueStore store;
     private @Nullable MonDaemon daemon;
 
     /** Creates a monitor with a new store, without starting it. */
-    InProcessMonitor(int rank, ClusterBlueprint blueprint, ClusterReactor threads, RandomGenerator random) {
+    InProcessMonitor(
+            int rank,
+            ClusterBlueprint blueprint,
+            ClusterReactor threads,
+            RandomGenerator random,
+            MonMain.ManagerProvider manager) {
         this.rank = rank;
         this.blueprint = blueprint;
         reactor = threads.reactor();
         managerReactor = threads.managers();
         this.random = random;
+        this.manager = manager;
         store = newStore();
     }
 
@@ -67,11 +72,11 @@ final class InProcessMonitor {
                         NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY),
                         blueprint.config(new EntityName(EntityType.MON, name)),
                         metadata,
-                        MgrDaemon.factory(new MgrDaemon.Env(
+                        manager.on(
                                 managerReactor,
                                 random,
                                 NettyMessenger.factory(managerReactor, random, DaemonMessages.REGISTRY),
-                                ModuleClientFactories.REAL))));
+                                error -> {})));
         started.start();
         daemon = started;
     }

@@ -1,4 +1,4 @@
-package io.spirula.testing;
+package io.spirula.testing.rados;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.spirula.testing;
+package io.spirula.testing.rados;
 
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  *
  * @param managers the thread of the managers
  */
-record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements AutoCloseable {
+public record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     static ClusterReactor start() {
@@ -25,7 +25,7 @@ record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements Au
     }
 
     /** Runs a task without a result, like {@link #call}. */
-    void run(Runnable task) {
+    public void run(Runnable task) {
         call(() -> {
             task.run();
             return true;
@@ -36,7 +36,7 @@ record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements Au
      * Starts an asynchronous task on the cluster's reactor. Blocks until the task passes a result to its callback, and
      * returns that result.
      */
-    <T> T await(Consumer<Consumer<T>> start) {
+    public <T> T await(Consumer<Consumer<T>> start) {
         try {
             return BlockingReactorCall.await(reactor, start, TIMEOUT);
         } catch (TimeoutException e) {
