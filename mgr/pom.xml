@@ -24,6 +24,8 @@
     <!-- The tests of the daemon run it in a monitor, as every cluster does. -->
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-rados</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

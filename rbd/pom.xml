@@ -14,10 +14,15 @@
     <module.name>io.spirula.rbd</module.name>
     <javadoc.sources>rbd/*</javadoc.sources>
     <maven.compiler.release>21</maven.compiler.release>
+    <!-- The tests run a monitor and an OSD, which need JDK 25. -->
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-rados</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -43,14 +43,20 @@ public final class RadosCluster implements AutoCloseable {
     private final ClusterBlueprint blueprint;
     private final ClusterReactor thread;
     private final List<InProcessMonitor> monitors;
+    private final List<String> ignoredChecks;
     private final List<InProcessOsd> osds = new ArrayList<>();
     private @Nullable Rados probe;
     private boolean closed;
 
-    private RadosCluster(ClusterBlueprint blueprint, ClusterReactor thread, List<InProcessMonitor> monitors) {
+    private RadosCluster(
+            ClusterBlueprint blueprint,
+            ClusterReactor thread,
+            List<InProcessMonitor> monitors,
+            List<String> ignoredChecks) {
         this.blueprint = blueprint;
         this.thread = thread;
         this.monitors = monitors;
+        this.ignoredChecks = ignoredChecks;
     }
 
     public static Builder builder(MonMain.ManagerProvider manager) {
@@ -61,6 +67,7 @@ public final class RadosCluster implements AutoCloseable {
     public static final class Builder {
         private final SortedMap<String, String> options = new TreeMap<>();
         private final MonMain.ManagerProvider manager;
+        private final List<String> ignoredChecks = new ArrayList<>(List.of("POOL_APP_NOT_ENABLED", "OSD_NOT_PLACED"));
         private int monitors = 1;
         private int osds = 3;
         private String auth = "cephx";
@@ -90,6 +97,12 @@ public final class RadosCluster implements AutoCloseable {
 
         public Builder option(String name, String value) {
             options.put(name, value);
+            return this;
+        }
+
+        /** Lets the cluster count as healthy although a check fails, such as {@code MGR_DOWN} without a manager. */
+        public Builder ignoreHealthCheck(String code) {
+            ignoredChecks.add(code);
             return this;
         }
 
@@ -124,7 +137,7 @@ public final class RadosCluster implements AutoCloseable {
                         thread.run(monitor::start);
                         started.add(monitor);
                     }
-                    return new RadosCluster(blueprint, thread, List.copyOf(started));
+                    return new RadosCluster(blueprint, thread, List.copyOf(started), List.copyOf(ignoredChecks));
                 } catch (UncheckedIOException e) {
                     trouble = e;
                     thread.run(() -> started.forEach(InProcessMonitor::stop));
@@ -274,7 +287,7 @@ public final class RadosCluster implements AutoCloseable {
         try {
             List<String> found = new ArrayList<>();
             Jackson.mapper().readTree(health.utf8()).path("checks").fieldNames().forEachRemaining(found::add);
-            found.removeAll(List.of("POOL_APP_NOT_ENABLED", "OSD_NOT_PLACED"));
+            found.removeAll(ignoredChecks);
             return found;
         } catch (IOException e) {
             throw new IllegalStateException("the monitor's health is not valid JSON: " + health.utf8(), e);

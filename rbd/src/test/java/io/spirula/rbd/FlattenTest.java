@@ -1,4 +1,4 @@
-package io.spirula.it.image;
+package io.spirula.rbd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,10 +7,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
-import io.spirula.rbd.Image;
-import io.spirula.rbd.ImageOptions;
-import io.spirula.rbd.Rbd;
-import io.spirula.testing.InProcessCluster;
+import io.spirula.mon.daemon.AbsentManager;
+import io.spirula.testing.rados.RadosCluster;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -24,14 +22,18 @@ class FlattenTest {
     private static final int OBJECT_BYTES = ImageOptions.DEFAULT.objectSize();
     private static final Bytes DATA = Bytes.of("data");
 
-    private InProcessCluster cluster;
+    private RadosCluster cluster;
     private Rados rados;
     private IoCtx io;
     private Rbd images;
 
     @BeforeAll
     void start() {
-        cluster = InProcessCluster.builder().osds(1).poolPlacementGroups(1).start();
+        cluster = RadosCluster.builder((reactor, random, messengers, failures) -> AbsentManager.FACTORY)
+                .ignoreHealthCheck("MGR_DOWN")
+                .osds(1)
+                .poolPlacementGroups(1)
+                .start();
         rados = cluster.connect();
         rados.createPool("images");
         io = rados.ioCtx("images");

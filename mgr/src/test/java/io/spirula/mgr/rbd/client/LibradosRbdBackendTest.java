@@ -13,9 +13,10 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
 import io.spirula.mgr.client.ClientRuntime;
+import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mgr.rbd.ImageSpec;
 import io.spirula.mgr.rbd.RbdBackend;
-import io.spirula.testing.InProcessCluster;
+import io.spirula.testing.rados.RadosCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,13 +30,16 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LibradosRbdBackendTest {
     private final NettyReactor reactor = NettyReactor.start("clock");
-    private InProcessCluster cluster;
+    private RadosCluster cluster;
     private Rados rados;
     private LibradosRbdBackend images;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        cluster = InProcessCluster.builder().osds(1).poolPlacementGroups(1).start();
+        cluster = RadosCluster.builder(MgrDaemon::factory)
+                .osds(1)
+                .poolPlacementGroups(1)
+                .start();
         rados = cluster.connect();
         Config config = Config.of(EntityName.client("admin"), CephConf.load(cluster.writeConf(directory)));
         images = new LibradosRbdBackend(config, reactor.clock(), ClientRuntime.real());

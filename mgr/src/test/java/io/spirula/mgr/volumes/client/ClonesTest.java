@@ -40,8 +40,9 @@ import io.spirula.mds.daemon.MdsDaemon;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.store.OmapTable;
 import io.spirula.mgr.client.ClientRuntime;
+import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mgr.volumes.SubvolumeBackend;
-import io.spirula.testing.InProcessCluster;
+import io.spirula.testing.rados.RadosCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,10 +69,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Copies subvolume clones and removes subvolumes step by step in an in-process cluster. It is in this package to access
- * the manager's CephFS client.
- */
+/** Copies subvolume clones and removes subvolumes step by step in an in-process cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClonesTest {
     private static final int MIB = 1 << 20;
@@ -95,7 +93,7 @@ class ClonesTest {
     private final SteppingClock clock = new SteppingClock();
     private final List<Rados> connections = new CopyOnWriteArrayList<>();
     private volatile boolean osdsAnswer;
-    private InProcessCluster cluster;
+    private RadosCluster cluster;
     private NettyReactor reactor;
     private MdsDaemon daemon;
     private Config config;
@@ -108,7 +106,10 @@ class ClonesTest {
 
     @BeforeAll
     void startCluster(@TempDir Path directory) throws IOException {
-        cluster = InProcessCluster.builder().osds(1).poolPlacementGroups(1).start();
+        cluster = RadosCluster.builder(MgrDaemon::factory)
+                .osds(1)
+                .poolPlacementGroups(1)
+                .start();
         config = Config.of(EntityName.client("admin"), CephConf.load(cluster.writeConf(directory)));
         Path keyring = directory.resolve("mds.keyring");
         try (Rados rados = cluster.connect()) {

@@ -12,7 +12,8 @@ import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.Watch;
-import io.spirula.testing.InProcessCluster;
+import io.spirula.mon.daemon.AbsentManager;
+import io.spirula.testing.rados.RadosCluster;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -41,13 +42,17 @@ class ImageRemovalTest {
 
     private record FixedClock(Instant now, long nanoTime) implements Clock {}
 
-    private InProcessCluster cluster;
+    private RadosCluster cluster;
     private Rados rados;
     private RbdPoolNamespace pool;
 
     @BeforeAll
     void start() {
-        cluster = InProcessCluster.builder().osds(1).poolPlacementGroups(1).start();
+        cluster = RadosCluster.builder((reactor, random, messengers, failures) -> AbsentManager.FACTORY)
+                .ignoreHealthCheck("MGR_DOWN")
+                .osds(1)
+                .poolPlacementGroups(1)
+                .start();
         rados = cluster.connect();
         rados.createPool("images");
         rados.createPool("data");
