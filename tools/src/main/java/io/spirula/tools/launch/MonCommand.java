@@ -3,7 +3,6 @@ package io.spirula.tools.launch;
 import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.types.EntityType;
 import io.spirula.mgr.daemon.MgrDaemon;
-import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mon.daemon.MonMain;
 import java.util.List;
 
@@ -17,10 +16,6 @@ public final class MonCommand {
 
     /** Runs the program in this process, and returns its exit code. */
     public static int run(List<String> args, DaemonLogControl log) {
-        return MonMain.run(
-                args,
-                log,
-                (reactor, random, messengers, failures) -> MgrDaemon.factory(
-                        new MgrDaemon.Env(reactor, random, messengers, ModuleClientFactories.REAL, failures)));
+        return MonMain.run(args, log, MgrDaemon::factory);
     }
 }
