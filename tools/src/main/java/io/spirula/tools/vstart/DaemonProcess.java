@@ -36,7 +36,10 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
      */
     private static final String DETACH = ClasspathResources.text(DaemonProcess.class, "detach.sh");
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+    /** While the build trains the AOT caches, a daemon writes its cache before it ends. */
+    private static final Duration STOP_TIMEOUT =
+            Duration.ofSeconds(System.getenv("SPIRULA_AOT_OUTPUT") == null ? 15 : 300);
+
     private static final int REASON_LINES = 5;
     private static final int MAX_ATTEMPTS = 20;
     private static final long RETRY_DELAY_NANOS = 5_000_000;

@@ -2,26 +2,34 @@ package io.spirula.tools.packaging;
 
 import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Creates the JVM's AOT caches, which make commands start faster. Starts a small cluster, uses it with every command,
- * and records the classes that are loaded and compiled. A failure is only logged, because the commands also work
- * without caches.
+ * and records the classes that are loaded and compiled. The first step that fails ends the build.
  */
 final class AotCacheTrainer {
     private static final long STEP_SECONDS = 600;
 
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String ENDPOINT = "S3 endpoint";
+    private static final String LOG = "training.log";
+    /** The caches of the programs that a signal ends, so that their exit codes say nothing. */
+    private static final List<String> DAEMONS =
+            List.of("ceph-mon", "ceph-osd", "ceph-mds", "radosgw", "radosgw-standalone");
 
     /** The number of objects that train a gateway on a cluster: enough to make its common code paths hot. */
     private static final int CLUSTER_OBJECTS = TrainingLength.of(3000);
@@ -30,12 +38,19 @@ final class AotCacheTrainer {
 
     private final Path home;
     private final Path caches;
+    private final Consumer<String> progress;
 
-    AotCacheTrainer(Path home) {
+    AotCacheTrainer(Path home, Consumer<String> progress) {
+        this.progress = progress;
         this.home = home;
         this.caches = home.resolve("lib/aot");
     }
 
+    /**
+     * Trains all caches.
+     *
+     * @throws IOException if a step fails or a daemon writes no cache. The distribution has no caches then
+     */
     void make() throws IOException, InterruptedException {
         Files.createDirectories(caches);
         if (TrainingLength.IS_BRIEF) {
@@ -43,38 +58,39 @@ final class AotCacheTrainer {
         }
         Path work = Files.createTempDirectory("spirula-training");
         String cluster = work.resolve("cluster").toString();
-        List<String> failed = new ArrayList<>();
-        try {
-            // The monitor records from its first start until the cluster stops.
-            run(List.of("vstart", "start", "--dir", cluster, "--osds", "3", "--mds", "1"), work, "vstart ceph-mon");
-            failed.addAll(record(steps(cluster, work), work));
-            if (!serveS3(List.of("-c", cluster + "/ceph.conf", "-n", "client.admin"), CLUSTER_OBJECTS, work)) {
-                failed.add("radosgw");
-            }
-            failed.addAll(record(
-                    List.of(
-                            List.of("vstart", "stop", "--dir", cluster, "mds.a"),
-                            List.of("vstart", "stop", "--dir", cluster, "osd.1", "osd.2"),
-                            List.of("vstart", "stop", "--dir", cluster)),
-                    work));
-            if (!serveS3(List.of("--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, work)) {
-                failed.add("radosgw --standalone");
-            }
-            DirectoryTreeDeleter.delete(work.resolve("s3"));
-        } finally {
-            run(List.of("vstart", "destroy", "--dir", cluster), work, "");
+        try (Closeable _ = () -> run(List.of("vstart", "destroy", "--dir", cluster), work, "")) {
+            train(cluster, work);
+        } catch (IOException e) {
+            DirectoryTreeDeleter.delete(caches);
+            throw new IOException("cannot train the AOT caches: " + e.getMessage() + "; see " + work.resolve(LOG), e);
         }
-        // A daemon that was stopped before its cache was complete leaves its AOT configuration file.
+        DirectoryTreeDeleter.delete(work);
+    }
+
+    private void train(String cluster, Path work) throws IOException, InterruptedException {
+        // The monitor records from its first start until the cluster stops.
+        run(List.of("vstart", "start", "--dir", cluster, "--osds", "3", "--mds", "1"), work, "vstart ceph-mon");
+        record(steps(cluster, work), work);
+        serveS3(List.of("-c", cluster + "/ceph.conf", "-n", "client.admin"), CLUSTER_OBJECTS, work);
+        record(
+                List.of(
+                        List.of("vstart", "stop", "--dir", cluster, "mds.a"),
+                        List.of("vstart", "stop", "--dir", cluster, "osd.1", "osd.2"),
+                        List.of("vstart", "stop", "--dir", cluster)),
+                work);
+        serveS3(List.of("--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, work);
+        for (String program : DAEMONS) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(caches, program + "-[0-9]*.aot")) {
+                if (!files.iterator().hasNext()) {
+                    throw new IOException(program + " has written no cache");
+                }
+            }
+        }
+        // A JVM that was killed while it wrote its cache leaves its AOT configuration file.
         try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(caches, "*.config")) {
-            for (Path leftover : leftovers) {
-                Files.delete(leftover);
+            if (leftovers.iterator().hasNext()) {
+                throw new IOException("a program was killed before its cache was complete");
             }
-        }
-        if (failed.isEmpty()) {
-            DirectoryTreeDeleter.delete(work);
-        } else {
-            System.out.println("AOT caches: these training runs failed, their commands start slower: "
-                    + failed.toString().replace(CLASS_PATH, "...") + "; see " + work.resolve("training.log"));
         }
     }
 
@@ -135,49 +151,43 @@ final class AotCacheTrainer {
     }
 
     /**
-     * Runs the training steps that record the AOT caches, and returns the steps that failed. Writing a cache takes
-     * seconds and replaces the previous one, so each program records only in its last step. The OSD and the MDS record
-     * when a step restarts them.
+     * Runs the training steps that record the AOT caches. Writing a cache takes seconds and replaces the previous one,
+     * so each program records only in its last step. The OSD and the MDS record when a step restarts them.
      */
-    private List<String> record(List<List<String>> steps, Path work) throws IOException, InterruptedException {
-        List<String> failed = new ArrayList<>();
+    private void record(List<List<String>> steps, Path work) throws IOException {
         List<String> programs = steps.stream().map(List::getFirst).toList();
         for (int i = 0; i < steps.size(); i++) {
             List<String> step = steps.get(i);
             String program = step.getFirst();
             boolean isLast = i == programs.lastIndexOf(program) && !program.equals("vstart");
             String recording = step.contains("restart") ? "ceph-osd ceph-mds" : isLast ? program : "";
-            if (!run(step, work, recording)) {
-                failed.add(String.join(" ", step));
-            }
+            run(step, work, recording);
         }
-        return failed;
     }
 
-    /**
-     * Starts an S3 gateway on a store, runs the S3 workload with that many objects, and stops it. Returns whether all
-     * of this succeeded.
-     */
-    private boolean serveS3(List<String> store, int objects, Path work) throws IOException, InterruptedException {
+    /** Starts an S3 gateway on a store, runs the S3 workload with that many objects, and stops it. */
+    private void serveS3(List<String> store, int objects, Path work) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("radosgw", "--rgw-frontends", "endpoint=127.0.0.1:0"));
         command.addAll(List.of("--access-key", S3TrainingLoad.ACCESS_KEY, "--secret-key", S3TrainingLoad.SECRET_KEY));
         command.addAll(store);
         Process process = prepare(command, "radosgw radosgw-standalone").start();
-        try (BufferedReader output = process.inputReader()) {
+        // The end of the process also ends the reads of its output.
+        CompletableFuture.delayedExecutor(2 * STEP_SECONDS, TimeUnit.SECONDS).execute(process::destroyForcibly);
+        try (BufferedReader output = process.inputReader();
+                Writer log = Files.newBufferedWriter(work.resolve(LOG), StandardOpenOption.APPEND)) {
             String line = output.readLine();
             while (line != null && !line.startsWith(ENDPOINT)) {
+                log.write(line + "\n");
                 line = output.readLine();
             }
-            String endpoint =
-                    line == null ? null : line.substring(ENDPOINT.length()).strip();
-            boolean isLoaded = endpoint != null
-                    && run(workload(S3TrainingLoad.class, endpoint, Integer.toString(objects)), work, "");
+            if (line == null) {
+                throw new IOException("radosgw has not started");
+            }
+            String endpoint = line.substring(ENDPOINT.length()).strip();
+            run(workload(S3TrainingLoad.class, endpoint, Integer.toString(objects)), work, "");
             process.toHandle().destroy(); // Process.destroy would also close the output.
-            output.transferTo(Writer.nullWriter());
-            return process.waitFor(STEP_SECONDS, TimeUnit.SECONDS) && isLoaded;
-        } catch (IOException e) {
-            System.out.println("AOT caches: the S3 gateway has failed: " + e);
-            return false;
+            output.transferTo(log);
+            process.waitFor();
         } finally {
             process.destroyForcibly();
         }
@@ -192,21 +202,36 @@ final class AotCacheTrainer {
         List<String> command = new ArrayList<>(step);
         command.set(0, home.resolve("bin").resolve(step.get(0)).toString());
         ProcessBuilder builder = new ProcessBuilder(command);
-        if (!recording.isEmpty()) {
-            builder.environment().put("SPIRULA_AOT_CACHES", recording);
-            builder.environment().put("SPIRULA_AOT_OUTPUT", caches.toString());
+        builder.environment().put("SPIRULA_AOT_CACHES", recording.isEmpty() ? "none" : recording);
+        builder.environment().put("SPIRULA_AOT_OUTPUT", caches.toString());
+        if (TrainingLength.IS_BRIEF) { // It ends before the optimizing compiler pays.
+            builder.environment().putIfAbsent("SPIRULA_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         }
         return builder.redirectErrorStream(true);
     }
 
-    private boolean run(List<String> step, Path work, String recording) throws IOException, InterruptedException {
-        var log = ProcessBuilder.Redirect.appendTo(work.resolve("training.log").toFile());
+    private void run(List<String> step, Path work, String recording) throws IOException {
+        String name = describe(step);
+        progress.accept("training the AOT caches: " + name);
+        var log = ProcessBuilder.Redirect.appendTo(work.resolve(LOG).toFile());
         Process process = prepare(step, recording).redirectOutput(log).start();
         process.getOutputStream().close();
-        if (!process.waitFor(STEP_SECONDS, TimeUnit.SECONDS)) {
+        process.onExit()
+                .completeOnTimeout(process, STEP_SECONDS, TimeUnit.SECONDS)
+                .join();
+        if (process.isAlive()) {
             process.destroyForcibly();
-            return false;
+            throw new IOException("'" + name + "' has not ended within " + STEP_SECONDS + " s");
         }
-        return process.exitValue() == 0;
+        if (process.exitValue() != 0) {
+            throw new IOException("'" + name + "' has ended with code " + process.exitValue());
+        }
+    }
+
+    /** Returns the words of a step without its options and paths. */
+    private static String describe(List<String> step) {
+        return step.stream()
+                .filter(word -> !word.startsWith("-") && !word.contains("/"))
+                .collect(Collectors.joining(" "));
     }
 }

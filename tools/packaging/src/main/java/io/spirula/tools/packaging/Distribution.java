@@ -74,6 +74,7 @@ public final class Distribution {
     public static void main(String[] args) throws Exception {
         Path checkout = Path.of(args[0]).toAbsolutePath().normalize();
         Distribution distribution = new Distribution(checkout.resolve(HOME));
+        Progress.report("assembling the distribution");
         Files.deleteIfExists(distribution.lib.resolve("jdk"));
         DirectoryTreeDeleter.delete(distribution.home);
         List<String> classPath = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
@@ -85,11 +86,13 @@ public final class Distribution {
         // ./quickstart takes this file as the sign that the distribution can run.
         Files.writeString(distribution.lib.resolve("jdk"), System.getProperty("java.home") + "\n");
         if (Boolean.getBoolean("spirula.runtime")) {
+            Progress.report("linking the Java runtime");
             JavaRuntime.make(distribution.lib);
         }
         if (Boolean.getBoolean("spirula.aot")) {
-            new AotCacheTrainer(distribution.home).make();
+            new AotCacheTrainer(distribution.home, Progress::report).make();
         }
+        Progress.done();
     }
 
     private void jars(List<String> classPath) throws IOException {

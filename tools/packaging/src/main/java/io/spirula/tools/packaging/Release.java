@@ -34,10 +34,14 @@ public final class Release {
         DirectoryTreeDeleter.delete(output);
         Files.createDirectories(output);
 
+        Progress.report("writing the Maven artifacts and their Javadoc");
         new MavenRepository(project, addresses, output.resolve("maven")).write();
         PackageBuilder packages = new PackageBuilder(project, addresses, output);
+        Progress.report("packing the tarball");
         packages.tarball();
+        Progress.report("packing the Debian package");
         packages.debian();
+        Progress.report("writing the container image and the SBOMs");
         Sbom sbom = new Sbom(project, addresses);
         sbom.addDistribution(home);
         sbom.write(Component.Type.APPLICATION, packages.file("linux", ".cdx.json"));
@@ -48,11 +52,13 @@ public final class Release {
         if (!obstacles.isEmpty()) {
             Files.write(output.resolve("BEFORE-PUBLISHING.txt"), obstacles);
         }
+        Progress.report("computing the checksums");
         List<String> checksums = new ArrayList<>();
         for (Path file : filesBelow(output)) {
             checksums.add(digest("SHA-256", file) + "  " + output.relativize(file));
         }
         Files.write(output.resolve("SHA256SUMS"), checksums);
+        Progress.done();
     }
 
     private static List<String> obstaclesToPublishing(Addresses addresses, Path home) {
