@@ -41,8 +41,7 @@ public final class SimulateMonitors {
 
     /** Returns the command that runs a seed again. */
     public static String replay(long seed, MonitorWorkload.Settings s) {
-        return "replay: mvn -q -pl it/simulator -am test -Dtest=MonitorSimulationTest#theRunsAskedFor"
-                + " -Dsurefire.failIfNoSpecifiedTests=false -Dsimulate.monitors=\"--seed " + seed + " --monitors "
-                + s.monitors() + " --clients " + s.clients() + " --faults " + s.faults() + "\"";
+        return "replay: it/simulator/simulate monitors --seed " + seed + " --monitors " + s.monitors() + " --clients "
+                + s.clients() + " --faults " + s.faults();
     }
 }
