@@ -20,6 +20,7 @@
 
   <modules>
     <module>bom</module>
+    <module>it/support</module>
     <module>crush</module>
     <module>erasure</module>
     <module>common/core</module>
@@ -50,7 +51,6 @@
     <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
     <!-- Libraries that applications embed (crush, common, librados) override this with 21. -->
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.fork>true</maven.compiler.fork>
     <!-- Selects a toolchain even if Maven itself runs on JDK 25, because the java on the PATH may be older. -->
     <toolchain.jdk.mode>Never</toolchain.jdk.mode>
     <netty.version>4.2.18.Final</netty.version>
@@ -87,10 +87,18 @@
     <palantir-format.version>2.103.0</palantir-format.version>
     <awssdk.version>2.55.16</awssdk.version>
     <!-- Tests that measure the heap need a full collection to leave no garbage. -->
-    <test.jvm>-Xms1g -Xmx2g -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
-    <!-- Most modules' tests end before the optimizing compiler pays. Modules whose tests compute much override this. -->
-    <test.jvm.extra>-XX:TieredStopAtLevel=1</test.jvm.extra>
-    <!-- The profile coverage sets this option. -->
+    <test.jvm>-Xms1g -Xmx2g -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 ${test.jvm.linux} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <!-- The optimizing compiler inlines as little as in the daemons, see launch.sh. ./run-tests turns it off for the
+         quick tier, whose tests end before it pays. -->
+    <test.jit>-XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jit>
+    <test.jvm.extra/>
+    <argLine>@{coverage.agent} ${test.jvm} ${test.jit} ${test.jvm.extra}</argLine>
+    <!-- The tags of the tests to run. The quick tier has none: see docs/internals/testing.md. -->
+    <groups>none()</groups>
+    <!-- The seconds after which a test counts as hung. -->
+    <spirula.deadline>300</spirula.deadline>
+    <!-- The profiles linux and coverage set these options. -->
+    <test.jvm.linux/>
     <coverage.agent/>
   </properties>
 
@@ -111,7 +119,6 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-observation</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>bootstrap</artifactId><version>${bootstrap.version}</version></dependency>
@@ -185,7 +192,7 @@
             <compilerArgs>
               <arg>-Xlint:all,-path,-serial,-processing,-classfile,-this-escape,-options,-requires-automatic,-requires-transitive-automatic,-incubating</arg>
               <arg>-Werror</arg>
-              <!-- A compiler lives too short to be optimized itself. -->
+              <!-- If Maven runs on an older JDK, it starts compilers, which live too short to be optimized. -->
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-Xms1g</arg>
@@ -198,8 +205,12 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{coverage.agent} ${test.jvm} ${test.jvm.extra}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <spirula.deadline>${spirula.deadline}</spirula.deadline>
+              <!-- JUnit would only warn of tests that it cannot run, such as private ones. -->
+              <junit.platform.discovery.issue.severity.critical>WARNING</junit.platform.discovery.issue.severity.critical>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
       </plugins>
@@ -230,9 +241,14 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Only the modules of the simulator and of the fuzzer write their class path. -->
+            <!-- exec:exec@classpath writes the class path for scripts, such as the simulator's. -->
             <id>classpath</id>
-            <configuration><skip>true</skip><executable>echo</executable></configuration>
+            <configuration>
+              <executable>echo</executable>
+              <classpathScope>test</classpathScope>
+              <arguments><classpath/></arguments>
+              <outputFile>${project.build.directory}/test.classpath</outputFile>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -271,84 +287,53 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway, on unless -Dfast asks for a quick inner loop. -->
-      <id>checks</id>
-      <activation><property><name>!fast</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>formatter-environment</id>
-                <inherited>false</inherited>
-                <phase>verify</phase>
-                <goals><goal>enforce</goal></goals>
-                <configuration>
-                  <rules>
-                    <requireJavaVersion><version>[25,)</version><level>WARN</level><message>The formatting is not checked, because Maven itself must run on JDK 25 for that: use ./mvnw.</message></requireJavaVersion>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <annotationProcessorPaths>
-                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-                </annotationProcessorPaths>
-                <compilerArgs combine.children="append">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-.*/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.spirula -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InlineMeSuggester:OFF -Xep:UnicodeEscape:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidBlockTag:OFF -Xep:AlmostJavadoc:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NonApiType:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ArrayRecordComponent:OFF -Xep:ReferenceEquality:OFF -Xep:AssignmentExpression:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:ImmutableEnumChecker:OFF -Xep:TypeParameterUnusedInFormals:OFF -Xep:JavaTimeDefaultTimeZone:OFF</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
+      <id>linux</id>
+      <activation><os><name>linux</name></os></activation>
+      <properties><test.jvm.linux>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.linux></properties>
     </profile>
     <profile>
-      <!-- Fails the build if a source is not formatted. The formatter parses with the compiler of Maven's own JDK. -->
-      <id>check-format</id>
-      <activation><property><name>!fast</name></property><jdk>[25,)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions><execution><goals><goal>check</goal></goals></execution></executions>
-          </plugin>
-        </plugins>
-      </build>
+      <id>has-tests</id>
+      <activation><file><exists>src/test/java</exists></file></activation>
+      <dependencies>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-test-support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+      </dependencies>
     </profile>
     <profile>
-      <!-- The build of ./quickstart and ./release, with -Dfast: only the code that runs, compiled in Maven's own JVM. -->
+      <!-- A test that -Dtest names runs whatever its tier is. -->
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <groups>any() | none()</groups>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- './run-tests CLASS' marks the modules whose tests it needs. The others do not compile theirs. -->
+      <id>unselected</id>
+      <activation><property><name>spirula.selected</name></property><file><missing>target/selected</missing></file></activation>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
+    </profile>
+    <profile>
+      <!-- Runs the system tests in place of all others. Only it/system has such tests. -->
+      <id>system</id>
+      <properties><skipTests>true</skipTests></properties>
+    </profile>
+    <profile>
+      <!-- The compiler plugins of .ci/analyze. -->
+      <id>analyzers</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+        <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The build of ./quickstart and ./release: only the code that runs. -->
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <maven.compiler.fork>false</maven.compiler.fork>
       </properties>
       <build>
-        <!-- Otherwise the next 'mvn verify' would find the classes up to date, and would not check them. -->
+        <!-- Both scripts delete their last build, which must not cost the tests their classes. -->
         <directory>${project.basedir}/target/quick</directory>
       </build>
     </profile>
@@ -376,7 +361,7 @@
       </build>
     </profile>
     <profile>
-      <!-- JMH: mvn -Pbench -Dfast -pl crush test-compile exec:exec -->
+      <!-- JMH: mvn -Pbench -pl crush test-compile exec:exec -->
       <id>bench</id>
       <dependencies>
         <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>

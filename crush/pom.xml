@@ -13,9 +13,6 @@
   <properties>
     <module.name>io.spirula.crush</module.name>
     <javadoc.sources>crush/*</javadoc.sources>
-    <!-- The other modules wait for these tests, so a second core is free. -->
-    <forkCount>2</forkCount>
     <maven.compiler.release>21</maven.compiler.release>
-    <test.jvm.extra>-XX:TieredStopAtLevel=4</test.jvm.extra>
   </properties>
 </project>

@@ -15,7 +15,8 @@
     <javadoc.sources>erasure/*</javadoc.sources>
     <!-- The fast kernels use this module where it is present. -->
     <vector.module>jdk.incubator.vector</vector.module>
-    <test.jvm.extra>--add-modules ${vector.module}</test.jvm.extra>
+    <!-- They need the optimizing compiler with its default limits. -->
+    <argLine>@{coverage.agent} ${test.jvm} --add-modules ${vector.module}</argLine>
   </properties>
 
   <build>

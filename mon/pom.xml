@@ -12,8 +12,6 @@
 
   <properties>
     <module.name>io.spirula.mon</module.name>
-    <!-- The other modules wait for these tests, so a second core is free. -->
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -14,8 +14,7 @@
   <properties>
     <module.name>io.spirula.simulator</module.name>
     <javadoc.sources>simulator/*</javadoc.sources>
-    <!-- The simulations need the optimizing compiler. It inlines as little as in the daemons, see launch.sh. -->
-    <test.jvm.extra>-Xmx3g -XX:+UseCompactObjectHeaders -XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
+    <test.jvm.extra>-Xmx3g -XX:+UseCompactObjectHeaders</test.jvm.extra>
   </properties>
 
   <dependencies>
@@ -28,26 +27,4 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Writes the class path for the scripts simulate and plant. -->
-            <id>classpath</id>
-            <configuration>
-              <skip>false</skip>
-              <executable>echo</executable>
-              <classpathScope>test</classpathScope>
-              <arguments><classpath/></arguments>
-              <outputFile>${project.build.directory}/test.classpath</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -14,8 +14,7 @@
   <properties>
     <module.name>io.spirula.it</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The clusters in memory need the optimizing compiler. It inlines as little as in the daemons, see launch.sh. -->
-    <test.jvm.extra>-XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
+    <excludedGroups>system</excludedGroups>
     <!-- How many classes of system tests run at a time. They wait so much that four keep two cores busy. -->
     <system.forks>4</system.forks>
   </properties>
@@ -55,37 +54,24 @@
         <configuration>
           <!-- Separate JVMs and not threads, because some tests measure the heap or collect the log. -->
           <forkCount>2</forkCount>
-          <!-- The same order on each machine. The browser's tests end long before Docker changes the host's network. -->
-          <runOrder>alphabetical</runOrder>
+          <!-- The longest classes start first. ./run-tests writes .surefire-durations from durations.tsv. -->
+          <runOrder>balanced</runOrder>
+          <runOrderStatisticsFileChecksum>durations</runOrderStatisticsFileChecksum>
           <systemPropertyVariables>
             <spirula.fork>$${surefire.forkNumber}</spirula.fork>
             <maven.home>${maven.home}</maven.home>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- The daemons end before the optimizing compiler pays. Those in containers and on hosts use it. -->
+            <!-- Even the quick compiler takes a third of their time, unless it waits for hot methods. -->
+            <SPIRULA_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:Tier3InvocationThreshold=800 -XX:Tier3MinInvocationThreshold=400 -XX:Tier3CompileThreshold=5000 -XX:C1MaxInlineSize=20 -XX:ArchiveRelocationMode=0</SPIRULA_JAVA_OPTS>
+            <!-- These variables keep Testcontainers from pulling helper images. The tests remove their own
+                 containers, and the Docker engine is local. -->
+            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+            <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
+          </environmentVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration><excludedGroups>system</excludedGroups></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Writes the class path for the script fuzz. -->
-            <id>classpath</id>
-            <configuration>
-              <skip>false</skip>
-              <executable>echo</executable>
-              <classpathScope>test</classpathScope>
-              <arguments><classpath/></arguments>
-              <outputFile>${project.build.directory}/test.classpath</outputFile>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -98,6 +84,7 @@
       <dependencies>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-crush</artifactId></dependency>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-erasure</artifactId></dependency>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-rados</artifactId></dependency>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-console</artifactId></dependency>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-core</artifactId></dependency>
         <dependency><groupId>io.spirula</groupId><artifactId>spirula-common-server</artifactId></dependency>
@@ -127,43 +114,28 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Adds the tests with @SystemTier: mvn -Psystem verify -->
+      <!-- Runs the tests with @SystemTest in place of the others. -->
       <id>system</id>
-      <dependencies>
-        <!-- Maven must build the release before the tests that install it. -->
-        <dependency><groupId>io.spirula</groupId><artifactId>spirula-release</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <!-- The broker that KafkaBrokerTest starts. -->
-        <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><scope>test</scope></dependency>
-      </dependencies>
+      <properties>
+        <skipTests>false</skipTests>
+        <excludedGroups>!system</excludedGroups>
+        <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+        <spirula.deadline>1800</spirula.deadline>
+      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>system</id>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <groups>system</groups>
-                  <!-- Some classes have tests of both tiers. -->
-                  <reportsDirectory>${project.build.directory}/surefire-reports/system</reportsDirectory>
-                  <forkCount>${system.forks}</forkCount>
-                  <argLine>@{coverage.agent} ${test.jvm} -XX:TieredStopAtLevel=1</argLine>
-                  <environmentVariables>
-                    <!-- The daemons end before the optimizing compiler pays. Those in containers and on hosts use it. -->
-                    <!-- Even the quick compiler takes a third of their time, unless it waits for hot methods. -->
-                    <SPIRULA_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:Tier3InvocationThreshold=800 -XX:Tier3MinInvocationThreshold=400 -XX:Tier3CompileThreshold=5000 -XX:C1MaxInlineSize=20 -XX:ArchiveRelocationMode=0</SPIRULA_JAVA_OPTS>
-                    <!-- These variables keep Testcontainers from pulling helper images. The tests remove their own
-                         containers, and the Docker engine is local. -->
-                    <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-                    <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
-                  </environmentVariables>
-                </configuration>
-              </execution>
-            </executions>
+            <configuration>
+              <!-- Some classes have tests of both kinds. -->
+              <reportsDirectory>${project.build.directory}/surefire-reports/system</reportsDirectory>
+              <forkCount>${system.forks}</forkCount>
+              <!-- The broker that KafkaBrokerTest starts. As an ordinary dependency, it would make Maven compile again. -->
+              <additionalClasspathDependencies>
+                <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
+              </additionalClasspathDependencies>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -14,7 +14,7 @@
   <properties>
     <module.name>io.spirula.tools.packaging</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Training the AOT caches starts a cluster and takes minutes, so only the profiles below ask for it. -->
+    <!-- Training the AOT caches starts a cluster and takes minutes, so only the profiles below and the system tests ask for it. -->
     <spirula.aot>false</spirula.aot>
     <spirula.aot.brief>false</spirula.aot.brief>
     <!-- Whether the distribution has its own Java runtime. -->
@@ -73,15 +73,6 @@
       <id>release</id>
       <properties>
         <spirula.aot>true</spirula.aot>
-        <spirula.runtime>true</spirula.runtime>
-      </properties>
-    </profile>
-    <profile>
-      <!-- The system tests run the distribution and install the packages. -->
-      <id>system</id>
-      <properties>
-        <spirula.aot>true</spirula.aot>
-        <spirula.aot.brief>true</spirula.aot.brief>
         <spirula.runtime>true</spirula.runtime>
       </properties>
     </profile>

@@ -61,6 +61,5 @@
 
   <profiles>
     <profile><id>release</id><properties><release.skip>false</release.skip></properties></profile>
-    <profile><id>system</id><properties><release.skip>false</release.skip></properties></profile>
   </profiles>
 </project>

@@ -1,14 +1,29 @@
 # shellcheck shell=bash
 # Runs long commands with a progress report, and reduces their failures to one line. ./quickstart, ./run-tests,
-# ./release and ./mvnw source this file after they have set the variable root to the checkout.
+# ./release, ./mvnw and .ci/run source this file after they have set the variable root to the checkout.
 
 state=${root:?}/.toolchain
 job=
-mark=$$.$RANDOM.$RANDOM
+# All descendants of a step inherit this variable. Its name is unique, because a step may run these scripts again.
+mark=SPIRULA_STEP_$$_$RANDOM$RANDOM=1
+phases=()
 
 fail() {
   echo "${0##*/}: $*" >&2
   exit 1
+}
+
+# Ends all processes that have the mark, such as the daemons of tests, which have left the process group. They get five
+# seconds to clean up: a test's JVM removes its containers then.
+end_descendants() {
+  local round pids
+  for ((round = 0; round < 50; round++)); do
+    pids=$(grep -lasF "$mark" /proc/[0-9]*/environ | cut -d / -f 3) || true
+    [ -n "$pids" ] || return 0
+    # shellcheck disable=SC2086 # The list is split into pids.
+    if [ $round = 0 ]; then kill -TERM $pids; elif [ $round -ge 25 ]; then kill -KILL $pids; fi 2> /dev/null || true
+    sleep 0.2
+  done
 }
 
 # Ends the running command with all its children, and waits until it has cleaned up.
@@ -16,13 +31,14 @@ interrupt() {
   trap '' INT TERM HUP
   if [ -n "$job" ]; then
     kill -TERM -- "-$job" 2> /dev/null || true
-    wait "$job" 2> /dev/null || true
+    local deadline=$((SECONDS + 30))
+    { # The shell would report the signal.
+      while kill -0 "$job" && [ $SECONDS -lt $deadline ]; do sleep 0.1; done
+      ! kill -0 "$job" || kill -KILL -- "-$job"
+      wait "$job"
+    } 2> /dev/null || true
   fi
-  # The daemons of tests have left the process group, but they have inherited this variable from 'step'.
-  # shellcheck disable=SC2013
-  for pid in $(grep -lasF "SPIRULA_STEP=$mark" /proc/[0-9]*/environ | cut -d / -f 3); do
-    kill -KILL "$pid" 2> /dev/null || true
-  done
+  end_descendants
   echo "${0##*/}: interrupted; run $0 again to continue" >&2
   exit 130
 }
@@ -80,13 +96,35 @@ await_job() {
   return "$code"
 }
 
+# Prints the clock ticks that this machine's processors have spent since the boot: in total, and idle.
+processor_ticks() {
+  local user=0 nice=0 system=0 idle=0 iowait=0 irq=0 softirq=0 steal=0
+  [ ! -r /proc/stat ] || read -r _ user nice system idle iowait irq softirq steal _ < /proc/stat
+  echo $((user + nice + system + idle + iowait + irq + softirq + steal)) $((idle + iowait))
+}
+
+# timed TITLE COMMAND...: runs a command, and adds a line with its duration and the idle time to the array phases.
+timed() {
+  local began=$SECONDS code=0 before after idle_percent
+  read -r -a before <<< "$(processor_ticks)"
+  "${@:2}" || code=$?
+  read -r -a after <<< "$(processor_ticks)"
+  idle_percent=$((100 * (after[1] - before[1]) / (after[0] - before[0] + 1)))
+  phases+=("$(printf '%6d s %3d %% idle  %s' $((SECONDS - began)) $idle_percent "$1")")
+  return "$code"
+}
+
+print_phases() { printf '%s\n' "$1" "${phases[@]}"; }
+
+elapsed() { echo "$((SECONDS / 60)) min $((SECONDS % 60)) s"; }
+
 # step TITLE NAME PROGRESS COMMAND...: runs a command with its output in the file $log, which is named after NAME.
 step() {
   local progress=$3
   echo "$1"
   log=$state/$2.log
   shift 3
-  start_job env "SPIRULA_STEP=$mark" "$@" > "$log" 2>&1
+  start_job env "$mark" "$@" > "$log" 2>&1
   await_job "$progress"
 }
 

@@ -6,6 +6,12 @@
 # shellcheck source=tools/packaging/src/main/dist/jdk.sh
 . "$root/tools/packaging/src/main/dist/jdk.sh"
 
+# The directories of all modules.
+modules=()
+while read -r line; do
+  [[ ! $line =~ ^\<module\>(.*)\</module\> ]] || modules+=("$root/${BASH_REMATCH[1]}")
+done < "$root/pom.xml"
+
 # Sets url, bits and sum to the JDK's archive and its SHA checksum.
 # Source of the checksums: the repository adoptium/containers at f39414c9, 25/jdk/ubuntu/noble/Dockerfile.
 jdk_archive() {
@@ -142,15 +148,17 @@ find_toolchain() {
   maven=("$mvn" -Dtoolchain.jdk.mode=IfMatch)
 }
 
-# Prints what Maven is doing, from its log.
+# Prints what Maven is doing, from its log. The programs of tools/packaging print lines that begin with "Packaging:".
+# They take minutes, while Maven finishes other modules, so their last line counts until they are done.
 maven_progress() {
+  local lines
   # The tests' output has megabytes, which sed would need a second for.
-  LC_ALL=C grep -aE '^(.INFO. )?(Download|--- |Running )' "$log" | tail -n 50 |
+  lines=$(LC_ALL=C grep -aE '^(.INFO. )?(Download|--- |Running |Packaging: )' "$log") || true
+  sed -n 's/^Packaging: //p' <<< "$lines" | tail -n 1 | grep -vx 'done' && return
+  tail -n 50 <<< "$lines" |
     sed -n -e 's|.*Download[a-z]* from .*/\([^ /]*\).jar.*|downloading \1|p' \
       -e 's|.*Download[a-z]* from .*/\([^ /]*\).pom.*|downloading \1|p' \
-      -e 's/.*--- .*[cC]ompile .*@ spirula-\([a-z]*\) ---.*/compiling \1/p' \
-      -e 's/.*--- .*(distribution).*/assembling the distribution/p' \
-      -e 's/.*--- .*(release).*/packing the release/p' \
+      -e 's/.*--- .*[cC]ompile .*@ spirula-\([a-z-]*\) ---.*/compiling \1/p' \
       -e 's/^\[INFO\] Running io\.spirula\./running /p' | tail -n 1 | grep . || echo 'starting Maven'
 }
 

@@ -3,8 +3,10 @@ package io.spirula.crush;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.it.support.Tier;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +28,7 @@ class CrushMapEncoderTest {
 
     @ParameterizedTest
     @MethodSource("io.spirula.crush.Corpus#names")
+    @Tag(Tier.Nightly.LIMITS)
     void aTruncatedMapIsRefusedOrIsAShorterEncoding(String name) {
         byte[] bytes = Corpus.binary(name);
         int step = Math.max(1, bytes.length / 3000);
@@ -36,6 +39,7 @@ class CrushMapEncoderTest {
 
     @ParameterizedTest
     @MethodSource("io.spirula.crush.Corpus#names")
+    @Tag(Tier.Nightly.LIMITS)
     void aDamagedMapIsRefusedOrStillMaps(String name) {
         byte[] bytes = Corpus.binary(name);
         Random random = new Random(name.hashCode());

@@ -2,12 +2,15 @@ package io.spirula.crush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares all mappings of the corpus' maps with those of upstream crushtool. */
+@Tag(Tier.CI)
 class CrushMapperCorpusTest {
     @ParameterizedTest
     @MethodSource({"io.spirula.crush.Corpus#names", "io.spirula.crush.Corpus#msrNames"})

@@ -2,6 +2,8 @@ package io.spirula.crush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Seeds;
+import io.spirula.it.support.Tier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -197,6 +200,7 @@ class MsrRuleExecutorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Rule.MSR_FIRSTN, Rule.MSR_INDEP})
+    @Tag(Tier.CI)
     void tooFewHostsLeaveShardsWithoutAPlace(int type) {
         Cluster cluster = Cluster.of(3, 1, 5, type, 0, 1);
         for (int x = 0; x < INPUTS; x++) {
@@ -208,6 +212,7 @@ class MsrRuleExecutorTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void fewShardsMoveWheneverOneMoreDeviceFails() {
         Cluster cluster = Cluster.of(9, 3, 7, Rule.MSR_INDEP, 0, 1);
         int lost = 0;
@@ -245,8 +250,9 @@ class MsrRuleExecutorTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void inRandomHierarchiesNoBucketIsInTwoStrides() {
-        long seed = Long.getLong("spirula.seed", new Random().nextLong());
+        long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int run = 0; run < 100; run++) {
             CrushEditor editor = new CrushEditor(InitialCrushMap.of(0));

@@ -3,15 +3,18 @@ package io.spirula.erasure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.spirula.it.support.Tier;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The build runs these tests with the module {@code jdk.incubator.vector}. */
+@Tag(Tier.CI)
 class SimdMatrixMultiplierTest {
     private static final GaloisField FIELD = new GaloisField(8);
     private static final int CHUNK = 1 << 16;

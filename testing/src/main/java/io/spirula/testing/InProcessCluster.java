@@ -113,16 +113,14 @@ public final class InProcessCluster implements AutoCloseable {
             EntityName name = new EntityName(EntityType.MDS, ClusterBlueprint.monitorName(i));
             String create = "{\"prefix\":\"auth get-or-create\",\"entity\":\"" + name + "\",\"caps\":"
                     + "[\"mds\",\"allow\",\"mon\",\"allow profile mds\",\"mgr\",\"allow profile mds\",\"osd\",\"allow rwx\"]}";
-            Keyring keyring =
-                    Keyring.parse(rados.probe().monCommand(create).orThrow().output().utf8());
+            Keyring keyring = Keyring.parse(
+                    rados.probe().monCommand(create).orThrow().output().utf8());
             InProcessMds server = new InProcessMds(name, keyring, rados.blueprint(), thread.reactor(), random);
             metadataServers.add(server);
             thread.run(server::start);
         }
         RadosCluster.await(
-                "every metadata server is a standby",
-                () -> count == 0 || count == rados.metadataServers(),
-                () -> "");
+                "every metadata server is a standby", () -> count == 0 || count == rados.metadataServers(), () -> "");
     }
 
     // ---- access to the cluster

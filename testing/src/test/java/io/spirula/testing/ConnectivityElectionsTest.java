@@ -3,15 +3,18 @@ package io.spirula.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.Rados;
 import io.spirula.testing.rados.RadosCluster;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests monitors in one process that elect the best-connected monitor as their leader. */
+@Tag(Tier.CI)
 class ConnectivityElectionsTest {
     private static final Pattern LINK =
             Pattern.compile("\"peer_rank\":(\\d),\"peer_score\":([0-9.]+),\"peer_alive\":(\\w+)");

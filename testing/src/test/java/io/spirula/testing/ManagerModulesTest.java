@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.testing.rados.RadosCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the modules of the manager that work through clients of their own. */
 @SpirulaCluster(osds = 1, mds = 1, options = "osd pool default pg num = 1")
+@Tag(Tier.CI)
 class ManagerModulesTest {
     @Test
     void anRbdTaskRemovesAnImageWithItsData(Rados rados) {

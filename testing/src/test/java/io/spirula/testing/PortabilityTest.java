@@ -3,6 +3,7 @@ package io.spirula.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.Rados;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that the client, the cluster and the gateway need only a JDK. They run in a JVM that has another system's name,
  * Windows' line separator and an empty PATH. Flight Recorder reports its child processes and native libraries.
  */
+@Tag(Tier.Nightly.LAUNCHERS)
 class PortabilityTest {
     private static final Path JDK = Path.of(System.getProperty("java.home"));
 

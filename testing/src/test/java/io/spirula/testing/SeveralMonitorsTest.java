@@ -3,13 +3,16 @@ package io.spirula.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.Rados;
 import io.spirula.testing.rados.RadosCluster;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests three monitors in one process. The OSDs and a client must continue after the loss of any monitor. */
+@Tag(Tier.CI)
 class SeveralMonitorsTest {
     private static String value(Rados rados, String key) {
         return rados.monCommand("{\"prefix\":\"config-key get\",\"key\":\"" + key + "\"}")

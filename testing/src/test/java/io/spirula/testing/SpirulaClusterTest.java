@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.PgId;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the annotation that provides a cluster for JUnit tests. */
@@ -27,6 +29,7 @@ class SpirulaClusterTest {
 
     /** The class path of this module's tests is that of an application that uses the artifact. */
     @Test
+    @Tag(Tier.CI)
     void aClusterNeedsNoRocksDb(Rados rados) {
         assertThat(rados.pools()).isNotNull();
         assertThatThrownBy(() -> Class.forName("org.rocksdb.RocksDB")).isInstanceOf(ClassNotFoundException.class);

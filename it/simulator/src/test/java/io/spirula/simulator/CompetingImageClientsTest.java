@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
@@ -26,6 +27,7 @@ import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Two clients of the rbd library compete for the lock of a clone, while they and the OSDs fail. Each has two threads,
  * and each thread owns one byte of every object. {@code -Dspirula.runs=N} sets the number of seeds.
  */
+@Tag(Tier.CI)
 class CompetingImageClientsTest {
     private static final int OBJECTS = 40;
     private static final int OBJECT_BYTES = 4096;

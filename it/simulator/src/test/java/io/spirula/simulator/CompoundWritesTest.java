@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WriteOperation;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +57,7 @@ class CompoundWritesTest extends ErasureScenario {
         "4, k=2 m=2 plugin=clay, 128, true",
         "8, k=4 m=2 l=3 plugin=lrc, 32, true"
     })
+    @Tag(Tier.CI)
     void randomRequestsHaveTheSameEffects(int osds, String profile, int unit, boolean overwrites) {
         start(osds, profile + " stripe_unit=" + unit, overwrites);
         command("{\"prefix\":\"osd pool create\",\"pool\":\"model\",\"pg_num\":1}");

@@ -3,11 +3,13 @@ package io.spirula.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.it.support.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests in the simulator how five OSDs detect that one of them has failed, is disconnected or is slow: which one is
  * marked down, when, and how it returns.
  */
+@Tag(Tier.CI)
 class FailureDetectionTest {
     private static final Duration GRACE = Duration.ofSeconds(20);
     /** The time from the failure to the first unanswered heartbeat, until the next check, and for the message. */

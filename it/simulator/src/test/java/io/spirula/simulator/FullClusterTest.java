@@ -8,6 +8,7 @@ import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.RadosException;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,6 +104,7 @@ class FullClusterTest extends ClusterScenario {
 
     @ParameterizedTest
     @ValueSource(strings = {"replicated", "erasure"})
+    @Tag(Tier.CI)
     void primariesWithSpaceDoNotOverrunAMemberAndWaitingWritesFollowDeletions(String type) {
         start(type);
         int count = type.equals("erasure") ? 200 : 100;
@@ -124,6 +127,7 @@ class FullClusterTest extends ClusterScenario {
     /** Large pushes stop fitting before the OSD is full. Small ones are many at a time. */
     @ParameterizedTest
     @ValueSource(ints = {1, 10})
+    @Tag(Tier.CI)
     void recoveryStopsAtAFullOsdAndContinuesWhenItHasSpace(int objectsInAPush) {
         start("replicated");
         command("'config set','who':'osd','name':'osd_max_push_objects','value':'" + objectsInAPush + "'");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.mon.store.StoreTransaction;
@@ -14,11 +15,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that {@code mon scrub} finds differences between the monitors' stores, and the commands that end them. */
+@Tag(Tier.CI)
 class MonitorScrubTest extends ClusterScenario {
     private static final String KEYS = "mon_config_key";
     private static final String CHECK = "MON_STORE_DAMAGED";

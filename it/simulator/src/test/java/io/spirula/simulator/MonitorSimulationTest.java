@@ -2,9 +2,11 @@ package io.spirula.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
+import io.spirula.it.support.Seeds;
+import io.spirula.it.support.Tier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,23 +19,20 @@ class MonitorSimulationTest {
     private static final int FIXED_SEEDS = 24;
     private static final int NEW_SEEDS = 4;
 
-    static List<Long> seeds() {
-        List<Long> seeds = new java.util.ArrayList<>();
-        for (long seed = 1; seed <= FIXED_SEEDS; seed++) {
-            seeds.add(seed);
-        }
-        new java.util.Random().longs(NEW_SEEDS, 1_000_000, Integer.MAX_VALUE).forEach(seeds::add);
-        return seeds;
+    static LongStream seeds() {
+        return LongStream.concat(LongStream.rangeClosed(1, FIXED_SEEDS), Seeds.ofCommit(NEW_SEEDS));
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Tier.CI)
     void threeMonitorsKeepAcknowledgedWrites(long seed) {
         run(seed, MonitorWorkload.Settings.DEFAULT);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Tier.CI)
     void fiveMonitorsKeepAcknowledgedWrites(long seed) {
         run(seed, new MonitorWorkload.Settings(5, 3, 8));
     }
@@ -41,6 +40,7 @@ class MonitorSimulationTest {
     /** Two monitors won the same epoch, because one message was wrongly counted as a vote. */
     @ParameterizedTest
     @ValueSource(longs = {20572, 20713})
+    @Tag(Tier.CI)
     void noEpochHasTwoLeaders(long seed) {
         run(seed, new MonitorWorkload.Settings(5, 4, 20));
     }
@@ -50,6 +50,7 @@ class MonitorSimulationTest {
      * low scores of its own links have to decay first.
      */
     @Test
+    @Tag(Tier.CI)
     void aMonitorWithMoreLinksMayBecomeTheLeaderLate() {
         run(50367, new MonitorWorkload.Settings(5, 4, 20));
     }
@@ -59,6 +60,7 @@ class MonitorSimulationTest {
      * but was empty.
      */
     @Test
+    @Tag(Tier.CI)
     void aMonitorThatCopiesAStoreDoesNotProvideOne() {
         run(51223, new MonitorWorkload.Settings(5, 4, 20));
     }
@@ -79,14 +81,5 @@ class MonitorSimulationTest {
         assertThat(MonitorWorkload.run(7, MonitorWorkload.Settings.DEFAULT)).isEqualTo(first);
         assertThat(MonitorWorkload.run(8, MonitorWorkload.Settings.DEFAULT).traceHash())
                 .isNotEqualTo(first.traceHash());
-    }
-
-    /** Repeats runs or runs many: {@code -Dsimulate.monitors="--seed 1 --runs 1000"}. */
-    @Test
-    @EnabledIfSystemProperty(named = "simulate.monitors", matches = ".+")
-    void theRunsAskedFor() {
-        assertThat(SimulateMonitors.run(
-                        List.of(System.getProperty("simulate.monitors", "").split(" "))))
-                .isZero();
     }
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.PgId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.peering.PgOsdMapView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +45,7 @@ class MovedShardsTest extends ErasureScenario {
     /** With a long log, a new member needs no backfill, and takes its new position at once. */
     @ParameterizedTest
     @CsvSource({"2, 4", "1000, 2"})
+    @Tag(Tier.CI)
     void shardsDoNotGatherOnOneOsdWhenTooFewAreIn(String entries, int fewestMembers) {
         options.putAll(Map.of(
                 "osd min pg log entries", entries, "osd max pg log entries", entries, "osd pg log trim min", "1"));

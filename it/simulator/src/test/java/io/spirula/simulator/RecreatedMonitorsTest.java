@@ -3,11 +3,13 @@ package io.spirula.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.Rados;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +65,7 @@ class RecreatedMonitorsTest extends ClusterScenario {
 
     @ParameterizedTest
     @CsvSource({"0, false", "40, false", "40, true"})
+    @Tag(Tier.CI)
     void theLastRealStoreIsKeptAndSpreadsOnceTheOthersAreEmptyAgain(int changes, boolean isSyncForced) {
         startEmptyCluster();
         for (int i = 0; i < changes; i++) {

@@ -3,16 +3,19 @@ package io.spirula.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a disk of an erasure-coded PG that loses an acknowledged write before the members learn that it is durable. */
+@Tag(Tier.CI)
 class RevertedDiskTest extends ErasureScenario {
     private static final Bytes OLDER = randomBytes(new Random(1), 200);
     private static final Bytes NEWER = randomBytes(new Random(2), 200);

@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.message.pg.OsdEcSubOpRead;
 import io.spirula.common.message.pg.OsdEcSubOpReadReply;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Duration;
@@ -15,11 +16,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which shards the primary reads from other OSDs, and how long it waits for them. */
+@Tag(Tier.CI)
 class ShardTrafficTest extends ErasureScenario {
     private static final int UNIT = 1024;
     private static final int LARGE_SHARD = 300 * UNIT;

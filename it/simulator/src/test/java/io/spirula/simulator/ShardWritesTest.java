@@ -8,6 +8,7 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.IoCtx;
@@ -25,11 +26,13 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which shards of an erasure-coded PG take part in a write, and that it survives their failures. */
+@Tag(Tier.CI)
 class ShardWritesTest extends ClusterScenario {
     private static final Bytes OBJECT = Bytes.of("o");
     private static final int UNIT = 4096;

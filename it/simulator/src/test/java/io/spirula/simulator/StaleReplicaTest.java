@@ -8,6 +8,7 @@ import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdPgPull;
 import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
@@ -17,12 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a disk of a replicated pool that has lost the newest write to one object, although its PG log had it. */
+@Tag(Tier.CI)
 class StaleReplicaTest extends ErasureScenario {
     private static final Bytes OLDER = Bytes.of("older");
     private static final Bytes NEWER = Bytes.of("the newer data");

@@ -2,14 +2,17 @@ package io.spirula.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import io.spirula.simulator.store.ObjectStoreSimulationRun;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the first seeds of {@code it/simulator/simulate store}. */
 class StoreSimulationTest {
     @Test
+    @Tag(Tier.CI)
     void theStoreSurvivesAllKindsOfFaults() {
         Map<String, Integer> totals = new TreeMap<>();
         for (int seed = 1; seed <= 60; seed++) {
@@ -33,6 +36,7 @@ class StoreSimulationTest {
 
     /** A read that was planned before a change of collections did not keep the next writes from its blocks. */
     @Test
+    @Tag(Tier.CI)
     void aReadThatStartsLateFindsItsBlocksUnchanged() {
         assertThat(ObjectStoreSimulationRun.of(103_086)).containsKey("reads");
     }

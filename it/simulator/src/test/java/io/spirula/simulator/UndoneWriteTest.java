@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +80,7 @@ class UndoneWriteTest extends ErasureScenario {
         "false, false, 1", "false, true, 1", "false, true, 50",
         "true, false, 1", "true, true, 1", "true, true, 50"
     })
+    @Tag(Tier.CI)
     void theWriteDoesNotReturn(boolean isErasureCoded, boolean hasShortLog, int writesMeanwhile) {
         create(isErasureCoded, hasShortLog);
         SimOsd osd = osd(0);

@@ -10,6 +10,7 @@ import io.spirula.common.message.pg.OsdPgPush;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.CommandResult;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the forecasts of {@code ceph what-if} with the bytes that the OSDs then receive. */
@@ -91,6 +93,7 @@ class WhatIfTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void theForecastIsWithinFivePercentOfWhatMoves() throws IOException {
         fill("copies", 4000, 256);
         fill("shards", 100, 8192);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.CephxKeyUsageTable;
 import io.spirula.mds.state.MemoryLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FileLocksTest {
@@ -81,6 +83,7 @@ class FileLocksTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.LIMITS)
     void aFileWithManyWaitersTakesFewerLocks() {
         set(1, 0, 1, FileLock.EXCLUSIVE);
         for (int i = 0; i < 1900; i++) {

@@ -19,6 +19,7 @@ import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
 import java.time.Duration;
@@ -27,10 +28,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that no client can break an invariant: senseless messages get errors, also during a failover. */
+@Tag(Tier.CI)
 class HostileClientTest {
     private static final List<MdsOp> CHANGES = List.of(
             MdsOp.MKDIR,

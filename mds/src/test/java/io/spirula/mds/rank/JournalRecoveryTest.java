@@ -18,6 +18,7 @@ import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.message.mon.MdsHealthMetric;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.harness.MemoryPools;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
@@ -27,6 +28,7 @@ import io.spirula.mds.store.OmapTable;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -277,6 +279,7 @@ class JournalRecoveryTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aRecoveryThatIsInterruptedAtAnyStepIsCompleted() {
         boolean hasEnded = false;
         for (int steps = 0; !hasEnded; steps++) {

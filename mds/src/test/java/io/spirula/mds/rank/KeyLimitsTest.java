@@ -12,6 +12,7 @@ import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that one key gets only its share of a metadata server with a tiny heap. */
@@ -94,6 +96,7 @@ class KeyLimitsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aKeyLeavesSnapshotsToOthers() {
         assertThat(firstError(520, i -> snapshot(tenant, "d" + i / 100, i))).isEqualTo(Errno.EMLINK);
         target(snapshot(fs.client("allow rws"), "other", 0));

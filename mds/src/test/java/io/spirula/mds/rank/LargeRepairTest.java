@@ -8,13 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.harness.TestFileSystem;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a repair restores more lost files than its heap has room for, in several passes. */
+@Tag(Tier.CI)
 class LargeRepairTest {
     private static final long HEAP_BYTES = 4 << 20;
     private static final int FILES = 1500;

@@ -14,6 +14,7 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -289,6 +291,7 @@ class QuiesceDbTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void setsAndAwaitsAreBoundedAndNoKeyErasesTheResultsOfAnother() {
         String many = IntStream.range(0, 3000).mapToObj(i -> "/" + i).collect(Collectors.joining(" "));
         submit("set_id=result /a owner=quiet");

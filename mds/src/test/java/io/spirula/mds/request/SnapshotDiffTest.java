@@ -12,6 +12,7 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Directory;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the diffs of directories and files between two snapshots. */
@@ -57,6 +59,7 @@ class SnapshotDiffTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aDifferenceBehindManyUnchangedNamesIsFoundWithAColdCache() {
         List<String> names = IntStream.range(0, 2200)
                 .mapToObj(i -> "f" + i)

@@ -13,6 +13,7 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.store.OmapTable;
 import java.util.ArrayList;
@@ -21,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses a directory whose dentries take twice the memory that a tiny heap has for them. */
+@Tag(Tier.CI)
 class DirectoryFragmentsTest {
     private static final long HEAP_BYTES = 2 << 20;
     private static final MemoryLimits LIMITS = new MemoryLimits(HEAP_BYTES);

@@ -10,6 +10,7 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.monclient.ClusterLog;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.MetadataPoolIo;
 import io.spirula.mds.store.OmapTableReader;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the versions for snapshots do not take a path far beyond its weight. A change writes its whole path. */
@@ -68,6 +70,7 @@ class NamespaceMutatorTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.LIMITS)
     void onlyTheTopOfAPathAtItsLimitGetsMoreVersionsOfItsStatistics() {
         descend(2000);
 
@@ -86,6 +89,7 @@ class NamespaceMutatorTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void anOrdinaryPathHasExactStatisticsInEachSnapshot() {
         descend(50);
 

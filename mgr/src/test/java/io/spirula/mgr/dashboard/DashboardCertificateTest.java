@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.mgr.daemon.TestManager;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how an operator replaces the certificate of the management API. */
+@Tag(Tier.CI)
 class DashboardCertificateTest {
     private static final Duration TICK = Duration.ofSeconds(6);
 

@@ -8,6 +8,7 @@ import io.spirula.common.message.mon.MonCommand;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mgr.daemon.TestManager;
 import io.spirula.mon.daemon.FakeConnection;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the tasks and schedules of one tenant do not use up the limits of other tenants. */
@@ -101,6 +103,7 @@ class ImageLimitsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void theSchedulesOfANamespaceAreBounded() {
         String image = "p/a/" + "x".repeat(900);
         assertThat(IntStream.range(0, 600).map(i -> schedule("add", image + i)).distinct())

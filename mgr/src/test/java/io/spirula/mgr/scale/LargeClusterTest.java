@@ -11,6 +11,7 @@ import io.spirula.common.message.osd.OsdAlive;
 import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.it.support.Tier;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.osdmap.OsdMessageHandler;
 import io.spirula.mon.osdmap.OsdmapHistoryRebuilder;
@@ -24,9 +25,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a monitor with 1,000 stub OSDs and few PGs. Each test leaves the cluster clean. */
+@Tag(Tier.Nightly.LIMITS)
 class LargeClusterTest {
     private static final MemoryKeyValueStore STORE = new MemoryKeyValueStore();
     private static final StubCluster CLUSTER = new StubCluster(5, 10, 320);

@@ -10,9 +10,11 @@ import io.spirula.common.message.mon.KvData;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,6 +170,7 @@ class CommandRightsTest extends CommandRightsFixture<TestMonitor> {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aClientBlocklistsNoDaemonAndOnlySoManyClientsForSoLong() {
         assertThat(atMonitor("profile rbd", blocklist("192.0.2.1:6800/7"))).isEqualTo(DENIED);
         assertThat(atMonitor("profile rbd", blocklist("192.0.2.1:0/7").put("expire", 1e8 + 0.5)))

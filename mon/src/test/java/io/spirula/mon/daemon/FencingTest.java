@@ -7,8 +7,10 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +107,7 @@ class FencingTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void oneNamespaceDoesNotUseUpTheEntriesOfTheManager() {
         for (int i = 1; i <= 251; i++) {
             assertThat(fence("rbd-task", i, "1/a")).isEqualTo(i <= 250 ? 0 : -Errno.EDQUOT);
@@ -113,6 +116,7 @@ class FencingTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void eachKeyAddsSomeEntriesToAFullList() {
         mon.daemon.osdmap().change(inc -> {
             for (int i = 0; i < 10_000; i++) {

@@ -6,10 +6,12 @@ import io.spirula.common.message.mon.PoolOp;
 import io.spirula.common.message.osd.OsdBeacon;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
+import io.spirula.it.support.Tier;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests snapshots in the OSD map: their ids, which are those of upstream Ceph, and their limits. */
@@ -48,6 +50,7 @@ class SnapshotsTest extends SnapshotsFixture<TestMonitor> {
     }
 
     @Test
+    @Tag(Tier.Nightly.LIMITS)
     void poolSnapshotsAreLimitedInTheirNamesAndInTheirNumberOverAllPools() {
         assertThat(request(PoolOp.CREATE_SNAP, 0, "n".repeat(256)).result()).isEqualTo(-Errno.ENAMETOOLONG);
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"q\",\"pg_num\":2}");

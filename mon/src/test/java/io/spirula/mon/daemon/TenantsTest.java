@@ -24,6 +24,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
+import io.spirula.it.support.Tier;
 import io.spirula.mon.osdmap.OsdMessageHandler;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.service.PaxosProposalQueue;
@@ -38,9 +39,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that one key can harm neither the monitor nor the holders of other keys. */
+@Tag(Tier.CI)
 class TenantsTest extends MonitorFixture<TestMonitor> {
     TenantsTest() {
         super(new TestMonitor());

@@ -8,6 +8,7 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.erasure.ErasureCode;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore.Extent;
@@ -23,10 +24,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies random writes to an object and to its shards, and compares both. */
+@Tag(Tier.CI)
 class StripeUpdateTest {
     private static final ObjectId OBJECT = ObjectId.head(1, Bytes.EMPTY, Bytes.EMPTY, Bytes.of("o"), 7);
 

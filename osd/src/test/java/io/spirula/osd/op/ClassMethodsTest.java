@@ -11,6 +11,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.cls.ObjectClassRegistry;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -229,6 +231,7 @@ class ClassMethodsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void theLargestObjectMapGrowsAndShrinks() {
         for (long objects : new long[] {256_000_000, 200_000_000, 1}) {
             Bytes size = new Encoder().u64(objects).u8(0).toBytes();
@@ -245,6 +248,7 @@ class ClassMethodsTest {
 
     /** The ids have the same hash code, which must not make the work quadratic. */
     @Test
+    @Tag(Tier.CI)
     void aJournalKeepsTheNewestTagOfEachOfManyKinds() {
         Map<Bytes, Bytes> pairs = new TreeMap<>();
         for (long kind = 0; kind < 100_000; kind++) {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeeringTest {
@@ -237,6 +239,7 @@ class PeeringTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void nothingAcknowledgedIsEverLost() {
         long first = Long.getLong("peering.seed", 0);
         int count = Integer.getInteger("peering.seeds", 60);
@@ -246,9 +249,9 @@ class PeeringTest {
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(
                         "seed " + seed
-                                + " failed; replay with -Dtest=PeeringTest#nothingAcknowledgedIsEverLost"
-                                + " -Dtest.jvm.extra=\"-Dpeering.seed="
-                                + seed + " -Dpeering.seeds=1\"",
+                                + " failed; replay with ./run-tests PeeringTest#nothingAcknowledgedIsEverLost"
+                                + " -Dpeering.seed="
+                                + seed + " -Dpeering.seeds=1",
                         e);
             }
         }

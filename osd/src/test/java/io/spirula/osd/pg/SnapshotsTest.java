@@ -16,6 +16,7 @@ import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots of objects, on three OSDs: what was written before stays, until the snapshot is removed. */
@@ -136,6 +138,7 @@ class SnapshotsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void thousandsOfSnapshotsAreForgottenTogether() {
         write("first");
         write("second", 7001L);

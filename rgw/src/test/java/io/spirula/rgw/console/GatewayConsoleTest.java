@@ -5,6 +5,7 @@ import static io.spirula.rgw.console.ConsoleClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.json.Jackson;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.http.TestCertificate;
 import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.message.Headers;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -196,6 +198,7 @@ class GatewayConsoleTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void policiesSeeTheAddressAndTheTransportOfTheBrowser(@TempDir Path directory) throws Exception {
         TestCertificate certificate = TestCertificate.create(directory, "EC");
         File pem = directory.resolve("s3.pem").toFile();

@@ -11,6 +11,7 @@ import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityName;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.http.HttpFrontend;
@@ -43,6 +44,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a gateway with several reactors acts as one gateway. Each client's connection has another reactor. */
+@Tag(Tier.CI)
 class GatewayReactorsTest {
     private static final int REACTORS = 3;
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -2,6 +2,7 @@ package io.spirula.rgw.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.http.TestCertificate;
 import io.spirula.rgw.s3.object.HttpTime;
 import java.io.ByteArrayInputStream;
@@ -27,12 +28,14 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code radosgw --standalone} as a process. */
+@Tag(Tier.Nightly.LAUNCHERS)
 class RgwMainTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.DataKey;
@@ -28,6 +29,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -192,6 +194,7 @@ class StreamMemoryBudgetTest {
     /** Half of the limit can be borrowed. */
     @ParameterizedTest
     @CsvSource({"256, 4", "8, 2", "4, 1"})
+    @Tag(Tier.CI)
     void asManyPiecesAreWrittenAtATimeAsTheMemoryAllows(int limitMiB, int window) {
         SlowStore driver = new SlowStore(new MemoryStore());
         ObjectDataContext store = new ObjectDataContext(
@@ -215,6 +218,7 @@ class StreamMemoryBudgetTest {
 
     @ParameterizedTest
     @CsvSource({"256, 0, 4, 4096", "256, 6, 4, 1024", "8, 0, 2, 4096", "4, 0, 1, 4096"})
+    @Tag(Tier.CI)
     void asManyPiecesAreReadAtATimeAsTheMemoryAllows(int limitMiB, int others, int window, int pieceKiB) {
         SlowStore driver = new SlowStore(new MemoryStore());
         Bytes data = random(5 * PIECE);

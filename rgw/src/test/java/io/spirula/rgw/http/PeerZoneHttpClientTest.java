@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +150,7 @@ class PeerZoneHttpClientTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aLargeBodyTravelsBothWaysWithTlsButOnlyAClientThatDoesNotVerifyAcceptsTheCertificate(@TempDir Path directory)
             throws Exception {
         byte[] data = new byte[3_000_001];
@@ -196,6 +199,7 @@ class PeerZoneHttpClientTest {
     /** The gateway answers before it has read the body, as it does for a wrong key or clock. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag(Tier.CI)
     void theRefusalOfALargeCallArrives(boolean tls, @TempDir Path directory) throws Exception {
         try (HttpFrontend gateway = HttpFrontend.listen(
                 reactor,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.OpenSslContext;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.message.Response;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,12 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLParameters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag(Tier.CI)
 class TlsCertificateTest {
     @ParameterizedTest
     @CsvSource({"RSA -keysize 2048, true", "EC, true", "EC -groupname secp521r1, true", "Ed25519, false"})

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import java.io.IOException;
@@ -20,9 +21,11 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tier.CI)
 class WebhookClientTest {
     private final NettyReactor reactor = NettyReactor.start("test");
     private final WebhookClient client = new WebhookClient(reactor, Duration.ofMinutes(1), _ -> {});

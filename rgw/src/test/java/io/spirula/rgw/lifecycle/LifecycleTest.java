@@ -3,6 +3,7 @@ package io.spirula.rgw.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
@@ -11,6 +12,7 @@ import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -390,6 +392,7 @@ class LifecycleTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void longRulesAreAppliedInShortSteps() {
         for (int i = 0; i < 100; i++) {
             put("key" + i);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.auth.FormUpload;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +68,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void documentsOfAnonymousSendersNeitherFillTheHeapNorKeepOthersOut() {
         allowEveryone("s3:DeleteObject", "public/*");
         List<CountedBody> bodies = new ArrayList<>();

@@ -3,10 +3,12 @@ package io.spirula.tools.ceph;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +19,7 @@ class CommandHelpTest {
     private final PrintStream out = new PrintStream(text, true, UTF_8);
 
     @Test
+    @Tag(Tier.CI)
     void everyCommandHasHelpWithAnExampleThatParses() {
         assertThat(BuiltInCommands.ALL)
                 .filteredOn(CommandSignature::isShown)

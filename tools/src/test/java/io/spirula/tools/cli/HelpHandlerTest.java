@@ -3,6 +3,7 @@ package io.spirula.tools.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import io.spirula.tools.ToolSupport;
 import io.spirula.tools.ceph.CephCommand;
 import io.spirula.tools.deploy.Spirula;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +71,7 @@ class HelpHandlerTest {
 
     @ParameterizedTest
     @MethodSource("programs")
+    @Tag(Tier.Nightly.LAUNCHERS)
     void everySubcommandHasAShortHelpWithAnExampleThatParses(HelpHandler help) {
         assertThat(help.table().subcommands()).isNotEmpty().allSatisfy(command -> {
             assertThat(run(help.program(), (command.name() + " --help").split(" ")))

@@ -2,6 +2,7 @@ package io.spirula.tools.crush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +41,7 @@ class CrushToolGoldenTest {
 
     @ParameterizedTest
     @MethodSource("commands")
+    @Tag(Tier.CI)
     void aCommandBehavesAsUpstream(String line) throws IOException {
         List<String> words = Arrays.asList(line.split("\t"));
         for (String file : List.of("a.bin", "b.bin", "c.bin", "d.bin", "e.bin", "f.bin", "a.txt")) {

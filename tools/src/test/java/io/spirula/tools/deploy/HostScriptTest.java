@@ -2,6 +2,8 @@ package io.spirula.tools.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +12,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,8 +73,9 @@ class HostScriptTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aHostIsRefusedUntilCephsPackageIsPurged() throws IOException {
-        Assumptions.assumeTrue(local.run("command -v dpkg-query").isOk(), "dpkg is not installed");
+        Prerequisites.installed("dpkg", "dpkg-query");
         Files.createSymbolicLink(directory.resolve("ceph-mon"), Path.of("/bin/true"));
         String script = "export DPKG_ADMINDIR=" + directory + " PATH=" + directory + ":\"$PATH\"\n"
                 + HostScript.PROBE_HOST.with();

@@ -1,8 +1,9 @@
 package io.spirula.tools.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the scripts that create OSDs on loop devices, with stand-ins for systemd, udev and ceph-osd. Requires root. */
+@Tag(Tier.CI)
 class OsdScriptsTest {
     private final Host local = SshHost.local();
     private final List<String> disks = new ArrayList<>();
@@ -23,10 +26,10 @@ class OsdScriptsTest {
 
     @BeforeEach
     void host() throws IOException {
-        assumeTrue(
-                local.run("set -e; [ $(id -u) = 0 ]; id ceph; which sfdisk systemd-escape; losetup --find")
-                        .isOk(),
-                "needs root, the user ceph, fdisk, systemd and loop devices");
+        Prerequisites.root();
+        Prerequisites.installed("fdisk systemd", "sfdisk", "systemd-escape");
+        Prerequisites.check(local.run("id ceph").isOk(), "the user ceph is missing: apt-get install ceph-common");
+        Prerequisites.check(local.run("losetup --find").isOk(), "needs loop devices");
         ok("cd %s; chmod 755 .; mkdir -p bin by-partuuid ceph/osd; touch fstab".formatted(root));
         Files.writeString(root.resolve("bin/ceph-osd"), """
             #!/bin/sh -e

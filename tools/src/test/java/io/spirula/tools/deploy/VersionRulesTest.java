@@ -3,6 +3,8 @@ package io.spirula.tools.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,9 +158,10 @@ class VersionRulesTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void dpkgReportsTheLimitsOfTheControlFile(@TempDir Path directory) throws IOException {
         Host local = SshHost.local();
-        Assumptions.assumeTrue(local.run("command -v dpkg-deb").isOk(), "dpkg is not installed");
+        Prerequisites.installed("dpkg", "dpkg-deb");
         String control = Files.readString(Path.of("packaging/src/main/dist/debian/DEBIAN/control"))
                 .replace("@VERSION@", "7.0~rc1")
                 .replaceAll("@\\w+@", "9")

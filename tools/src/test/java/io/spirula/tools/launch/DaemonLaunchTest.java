@@ -3,6 +3,8 @@ package io.spirula.tools.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Starts a standalone gateway's process with options that change its user or that it must refuse. */
 @Timeout(180)
+@Tag(Tier.CI)
 class DaemonLaunchTest {
     private static final int UID = 54_321;
     private static final int GID = 54_322;
@@ -71,10 +75,6 @@ class DaemonLaunchTest {
                 .toList();
     }
 
-    private static boolean isRoot() throws IOException {
-        return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
-    }
-
     @ParameterizedTest
     @CsvSource({
         "--rgw-use-opa-authz, does not support",
@@ -89,7 +89,7 @@ class DaemonLaunchTest {
 
     @Test
     void everyThreadAndFileBelongsToTheUserAndALowPortWorks() throws Exception {
-        assumeTrue(isRoot());
+        Prerequisites.root();
         List<String> asUser = List.of(
                 "setpriv",
                 "--reuid=" + UID,
@@ -138,7 +138,7 @@ class DaemonLaunchTest {
 
     @Test
     void aDaemonStaysRootIfTheMatchPathIsNotTheUsers() throws Exception {
-        assumeTrue(isRoot());
+        Prerequisites.root();
         assertThat(awaitStart(gateway(List.of(), "--port=0", "--setuser=nobody", "--setuser-match-path=.")))
                 .anyMatch(line -> line.startsWith("staying root"));
         assertThat(Files.getAttribute(directory.resolve("store"), "unix:uid")).isEqualTo(0);

@@ -6,6 +6,7 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,11 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a daemon's process with the signals that administrators, systemd, log rotation and closed terminals send. */
+@Tag(Tier.Nightly.LAUNCHERS)
 class DaemonSignalsTest {
     private static final long PATIENCE_SECONDS = 120;
     private static final String REOPENED = "received SIGHUP";

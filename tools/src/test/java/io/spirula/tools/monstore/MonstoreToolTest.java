@@ -6,6 +6,7 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.EntityName;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.monmap.MonmapService;
@@ -28,11 +29,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backup, restore and rebuild with a cluster that has got a pool and a snapshot since its backup. */
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields.
+@Tag(Tier.CI)
 class MonstoreToolTest {
     private static final EntityName APPLICATION = EntityName.client("application");
     private static final Bytes SECRET = Bytes.of("the key of a disk");

@@ -10,6 +10,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.pglog.PgMetaObject;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * has filled. Each test compares the whole store afterwards, including the PG logs and the OSD maps.
  */
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields.
+@Tag(Tier.CI)
 class OfflineChangesTest {
     /** Spans several sections of an export, and several pages of an omap. */
     private static final ObjectContents LARGE = sample("large", (4 << 20) + 5000, 1100);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.PoolSnap;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.internal.RadosCalls;
@@ -25,11 +26,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands of {@code rados} that delete, replace or restore data. Each test has a pool of its own. */
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields.
+@Tag(Tier.CI)
 class RadosDataChangesTest {
     private static final String SURE = " --yes-i-really-really-mean-it";
     /** Takes more than one write, and more than one page of an omap. */

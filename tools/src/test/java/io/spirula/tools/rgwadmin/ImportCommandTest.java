@@ -3,6 +3,7 @@ package io.spirula.tools.rgwadmin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.UriEncoding;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Imports from a gateway that imitates the habits and the failures of other servers. */
 @Timeout(120)
+@Tag(Tier.CI)
 class ImportCommandTest {
     private static final String LARGE = "0123456789".repeat(60_000);
     private static final String ENCRYPTED = "x-amz-server-side-encryption: AES256";

@@ -148,7 +148,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns a part of these bytes, which shares their array. */
     public Bytes slice(int from, int length) {
-        java.util.Objects.checkFromIndexSize(from, length, size);
+        java.util.Objects.checkFromIndexSize(from, /* size= */ length, /* length= */ size);
         if (length == size || length == 0) {
             return length == 0 ? EMPTY : this;
         }

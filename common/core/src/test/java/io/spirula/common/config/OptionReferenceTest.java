@@ -28,8 +28,7 @@ class OptionReferenceTest {
             Files.writeString(PAGE, page);
         }
         assertThat(Files.readString(PAGE).contentEquals(page))
-                .as("docs/reference/options.md is stale: run ./mvnw -pl common/core -am test -Dtest=OptionReferenceTest"
-                        + " -Dsurefire.failIfNoSpecifiedTests=false -Doptions.write=true")
+                .as("docs/reference/options.md is stale: run ./run-tests OptionReferenceTest -Doptions.write=true")
                 .isTrue();
     }
 

@@ -6,7 +6,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.PgId;
+import io.spirula.it.support.Tier;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the decoder with corrupt OSD maps that have a valid CRC. */
@@ -14,6 +16,7 @@ class HostileMapTest {
     private static final int ROUNDS = 1500;
 
     @Test
+    @Tag(Tier.CI)
     void aDamagedFullMapIsRefusedOrUsable() {
         Random random = new Random(3);
         int usable = 0;

@@ -8,12 +8,14 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyServer;
 import io.spirula.common.types.EntityType;
+import io.spirula.it.support.Tier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +87,7 @@ class LosslessSessionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "crc", "secure"})
+    @Tag(Tier.CI)
     void nothingIsLostOrDoubledOverLinksThatBreakAtRandom(String kind) {
         AuthSettings settings = kind.equals("none")
                 ? none()
@@ -98,6 +101,7 @@ class LosslessSessionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"crc", "secure"})
+    @Tag(Tier.CI)
     void damagedBytesAreNoticedAndSentAgain(String mode) {
         for (long seed = 0; seed < 40; seed++) {
             World world = new World(seed, cephx(ConnectionMode.parseList(mode).get(0)));
@@ -107,6 +111,7 @@ class LosslessSessionTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aBreakAtAnyDeliveryLosesNothing() {
         World calm = new World(1, cephx(ConnectionMode.SECURE));
         talk(calm, 1);

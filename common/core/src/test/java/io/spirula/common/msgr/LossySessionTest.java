@@ -23,6 +23,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.crush.CrushFeatures;
+import io.spirula.it.support.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -580,6 +582,7 @@ class LossySessionTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aLargeMessageUsesFreeMemoryWhileAnotherKeyFillsTheLimit() {
         server(RawMessage::new, 10 << 20);
         send(connectAs("greedy"), THROTTLE);

@@ -28,6 +28,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.WriteOperation;
 import io.spirula.mds.state.Inode;
@@ -46,11 +47,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages and overloads a file system in the simulator. */
+@Tag(Tier.CI)
 class DamageTest {
     private static final RequestArgs WRITE = new RequestArgs.Open(RequestArgs.Open.READ_WRITE, 0, FileLayout.NONE, 0);
 

@@ -8,11 +8,13 @@ import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.state.MemoryLimits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a migration takes no file lock from a client without evicting it, and that locks stay limited. */
@@ -60,6 +62,7 @@ class MigratedLocksTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aReturnWithTooManyLocksEvictsTheKeyWithTheMost() {
         pin("a", 1);
         lock(ann, "a/ann", PER_KEY - BATCH);

@@ -11,13 +11,16 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.state.MemoryLimits;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that migrations do not carry a key's memory past the limits of a rank. */
+@Tag(Tier.Nightly.LIMITS)
 class MigrationLimitsTest {
     private static final MemoryLimits LIMITS = new MemoryLimits(24 << 20);
 

@@ -19,6 +19,7 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -248,6 +250,7 @@ class QuiesceTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void nothingChangesBeforeASuccessfulReleaseThroughFaults() {
         assertThat(List.of(1, 2, 3, 4).stream()
                         .mapToInt(FileSystemRun::withQuiesce)

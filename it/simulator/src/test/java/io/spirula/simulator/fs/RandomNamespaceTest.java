@@ -13,6 +13,7 @@ import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * statistics must stay exact, a restart must change nothing, and each snapshot must keep showing its moment. With
  * several ranks, the pins change, too.
  */
+@Tag(Tier.CI)
 class RandomNamespaceTest {
     private static final List<MdsOp> OPS = List.of(
             MdsOp.MKDIR,

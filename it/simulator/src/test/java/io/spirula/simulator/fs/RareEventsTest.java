@@ -27,6 +27,7 @@ import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.Simulation;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -476,6 +478,7 @@ class RareEventsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void aVeryDeepTreeIsReadAfterAFailover() {
         long deepest = mkdir(client, "0").ino();
         for (int i = 1; i < 4000; i++) {

@@ -8,10 +8,13 @@ import io.spirula.common.command.Json;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a mount has the rights of its key only until its ticket expires. */
+@Tag(Tier.CI)
 class RemovedKeysTest {
     private static final int TICKET_SECONDS = 3600;
 

@@ -18,6 +18,7 @@ import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.WriteOperation;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAllocator;
@@ -33,12 +34,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a file system with three ranks, in the simulator. The directory {@code top/d} begins at rank 1. */
+@Tag(Tier.CI)
 class SubtreesTest {
     private static final RequestArgs WRITE = new RequestArgs.Open(RequestArgs.Open.READ_WRITE, 0, FileLayout.NONE, 0);
     private static final RequestArgs MAKE = new RequestArgs.MknodMkdir(0, 0);

@@ -3,6 +3,7 @@ package io.spirula.simulator.fs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.CommandResult;
 import io.spirula.simulator.MonCommandJson;
 import io.spirula.simulator.SimCluster;
@@ -12,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the manager's work on subvolumes during failovers. */
+@Tag(Tier.CI)
 class SubvolumeRunTest {
     private final Simulation simulation = new Simulation(1);
 

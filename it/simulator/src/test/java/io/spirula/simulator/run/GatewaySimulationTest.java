@@ -2,8 +2,10 @@ package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Seeds;
+import io.spirula.it.support.Tier;
 import java.util.List;
-import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -13,12 +15,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * counters and pools must agree with the objects that can be read. {@code it/simulator/simulate --gateways 3} runs more
  * seeds.
  */
+@Tag(Tier.CI)
 class GatewaySimulationTest {
     private static final RunSettings SETTINGS =
             RunSettings.DEFAULT.with("--gateways", "2").with("--faults", "3").with("--osds", "3");
 
     static List<Long> seeds() {
-        return List.of(1L, 2L, new Random().nextLong(1_000_000, Integer.MAX_VALUE));
+        return List.of(1L, 2L, Seeds.ofCommit());
     }
 
     @ParameterizedTest

@@ -3,13 +3,16 @@ package io.spirula.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.spirula.it.support.Tier;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the steps of {@code it/simulator/simulate large} with the smallest cluster that has room for them. */
 class LargeClusterRunTest {
     @Test
+    @Tag(Tier.CI)
     void clientsContinueThroughTheLossOfARackASplitAndARollingRestart() {
         List<String> steps = new ArrayList<>();
         assertThat(LargeClusterRun.of(1, new LargeClusterRun.Size(5, 1, 1, 4), steps::add))

@@ -8,6 +8,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.message.op.OsdOp;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
@@ -64,11 +65,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests S3 on a simulated cluster whose bucket index loses shards, and the rebuild by {@code bucket check --fix}. */
+@Tag(Tier.CI)
 class LostBucketIndexTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final RadosStoreSettings SMALL_SHARDS = RadosStoreSettings.DEFAULT.withShardBytes(12 << 10);

@@ -2,6 +2,8 @@ package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -9,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Simulates clusters whose OSDs run the real object store; {@code it/simulator/simulate --store real} runs more seeds.
  */
+@Tag(Tier.CI)
 class RealStoresTest {
     private static final RunSettings REAL = RunSettings.DEFAULT.with("--store", "real");
 

@@ -2,19 +2,20 @@ package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Seeds;
+import io.spirula.it.support.Tier;
 import io.spirula.simulator.SimulationFailure;
 import io.spirula.simulator.nemesis.Nemesis;
 import io.spirula.simulator.nemesis.NemesisCatalog;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Simulates whole clusters with every nemesis. No acknowledged write may be lost, and all copies must be equal at the
@@ -27,45 +28,60 @@ class SimulatorTest {
     /** The number of seeds within which a regression test must reach its case. About one in six does, or more. */
     private static final int SEARCHED_SEEDS = 80;
 
-    static List<Long> seeds() {
-        List<Long> seeds = new ArrayList<>();
-        for (long seed = 1; seed <= FIXED_SEEDS; seed++) {
-            seeds.add(seed);
-        }
-        new Random().longs(NEW_SEEDS, 1_000_000, Integer.MAX_VALUE).forEach(seeds::add);
-        return seeds;
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void acknowledgedWritesSurviveEveryNemesis(long seed) {
+        assertThat(run(seed, RunSettings.DEFAULT).operations()).isPositive();
+    }
+
+    static LongStream furtherSeeds() {
+        return LongStream.concat(LongStream.rangeClosed(5, FIXED_SEEDS), Seeds.ofCommit(NEW_SEEDS));
     }
 
     @ParameterizedTest
-    @MethodSource("seeds")
-    void acknowledgedWritesSurviveEveryNemesis(long seed) {
-        assertThat(run(seed, RunSettings.DEFAULT).operations()).isPositive();
+    @MethodSource("furtherSeeds")
+    @Tag(Tier.CI)
+    void acknowledgedWritesSurviveFurtherSeeds(long seed) {
+        acknowledgedWritesSurviveEveryNemesis(seed);
     }
 
     static List<Nemesis> nemeses() {
         return NemesisCatalog.ALL;
     }
 
-    /** Combines each nemesis with one that crashes OSDs. Two runs with the same seed must have the same events. */
+    /** The first seed on which a nemesis injects a fault, together with one that crashes OSDs. */
+    private record NemesisRun(long seed, RunSettings settings, ClusterRun.Summary summary) {
+        static NemesisRun of(Nemesis nemesis) {
+            RunSettings settings = SimulatorTest.settings("--faults 4 --osds 4 --monitors 3")
+                    .with("--nemeses", nemesis.name() + ",crash-osd");
+            for (long seed = 1; ; seed++) {
+                ClusterRun.Summary summary = run(seed, settings);
+                if (summary.faults().containsKey(nemesis.name())) {
+                    return new NemesisRun(seed, settings, summary);
+                }
+            }
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("nemeses")
+    @Tag(Tier.CI)
+    void twoDifferentRunsSurviveEachNemesis(Nemesis nemesis) {
+        NemesisRun first = NemesisRun.of(nemesis);
+        assertThat(run(first.seed + 1, first.settings).traceHash()).isNotEqualTo(first.summary.traceHash());
+    }
+
+    @ParameterizedTest
+    @MethodSource("nemeses")
+    @Tag(Tier.Nightly.DETERMINISM)
     void runsWithEachNemesisAreReproducible(Nemesis nemesis) {
-        RunSettings settings = RunSettings.DEFAULT
-                .with("--nemeses", nemesis.name() + ",crash-osd")
-                .with("--faults", "4")
-                .with("--osds", "4")
-                .with("--monitors", "3");
-        long seed = 1;
-        ClusterRun.Summary first = run(seed, settings);
-        while (!first.faults().containsKey(nemesis.name())) {
-            first = run(++seed, settings);
-        }
-        assertThat(run(seed, settings)).isEqualTo(first);
-        assertThat(run(seed + 1, settings).traceHash()).isNotEqualTo(first.traceHash());
+        NemesisRun first = NemesisRun.of(nemesis);
+        assertThat(run(first.seed, first.settings)).isEqualTo(first.summary);
     }
 
     /** Uses small clusters, in which power failures once caused a loss of data. */
     @Test
+    @Tag(Tier.CI)
     void powerFailuresLoseNothing() {
         RunSettings settings = settings("--calls 0 --watchers 0 --nemeses crash-everything,crash-osd,crash-at-write");
         assertThat(LongStream.of(1008, 1028, 1192, 1210)
@@ -76,6 +92,7 @@ class SimulatorTest {
 
     /** Such a write was queued behind the client's next write. */
     @Test
+    @Tag(Tier.CI)
     void aWriteThatWaitsForALockAndThenForRecoveryKeepsItsPlace() {
         runUntilLogged(
                 "acquired the object lock and waits for recovery",
@@ -85,6 +102,7 @@ class SimulatorTest {
 
     /** The client never repeated such a write, because the OSD map never marked the OSD as full. */
     @Test
+    @Tag(Tier.CI)
     void aWriteThatAFullStoreDroppedIsRepeated() {
         runUntilLogged(
                 "drops a write for lack of space",
@@ -94,6 +112,7 @@ class SimulatorTest {
 
     /** A backfill target took the primary's estimated number of objects, as after a split, for an exact one. */
     @Test
+    @Tag(Tier.CI)
     void estimatedStatisticsAreCountedAfterABackfill() {
         runUntilLogged(
                 "takes estimated statistics",
@@ -103,6 +122,7 @@ class SimulatorTest {
 
     /** After a restart, an OSD processed maps from before the creation of some pools, and removed these pools' PGs. */
     @Test
+    @Tag(Tier.CI)
     void pgsOfPoolsCreatedLateSurviveAPowerFailure() {
         runUntilLogged(
                 "which is older than its pool",
@@ -112,6 +132,7 @@ class SimulatorTest {
 
     /** A write waited for an OSD that did not belong to its PG. */
     @Test
+    @Tag(Tier.CI)
     void writesWaitForMembersOnly() {
         runUntilLogged(
                 "which delays no write",
@@ -121,6 +142,7 @@ class SimulatorTest {
 
     /** Such a write was dropped. The client's next write was executed before the repetition. */
     @Test
+    @Tag(Tier.CI)
     void aWriteThatArrivesDuringAPauseKeepsItsPlace() {
         runUntilLogged(
                 "before it saw the pausewr flag",
@@ -133,6 +155,7 @@ class SimulatorTest {
      * addition, a watcher that reconnected over the same connection was notified twice.
      */
     @Test
+    @Tag(Tier.CI)
     void watchesAreNotLostWithoutCause() {
         runUntilLogged(
                 "reconnects over the connection",
@@ -145,6 +168,7 @@ class SimulatorTest {
      * reported the PG as clean.
      */
     @Test
+    @Tag(Tier.CI)
     void aShardThatAMemberMissesAfterItsActivationIsRecovered() {
         runUntilLogged(
                 "which shards it misses",
@@ -154,6 +178,7 @@ class SimulatorTest {
 
     /** A rollback on such a record failed with EIO, or ended the OSD. */
     @Test
+    @Tag(Tier.CI)
     void aWriteWaitsForTheRepairOfThePrimarysRecord() {
         runUntilLogged(
                 "damaged on the primary",
@@ -190,6 +215,7 @@ class SimulatorTest {
         45136825 | --erasure 1
         45139353 | --erasure 1
         """)
+    @Tag(Tier.CI)
     void seedsThatOnceFailedPass(long seed, String options) {
         run(seed, settings(options + (options.contains("--only") ? " --watchers 0 --hasty 0 --calls 0" : "")));
     }
@@ -226,6 +252,7 @@ class SimulatorTest {
 
     @ParameterizedTest
     @MethodSource("codes")
+    @Tag(Tier.CI)
     void otherCodesSurviveStaleAndTornShards(ErasureProfileChoice code) {
         RunSettings settings = RunSettings.DEFAULT
                 .with("--erasure", 1)
@@ -244,13 +271,5 @@ class SimulatorTest {
             throw new AssertionError(
                     "seed " + seed + ": " + e.getMessage() + "\nreplay: " + Simulate.replay(seed, settings), e);
         }
-    }
-
-    /** Repeats runs or runs many without the script: {@code -Dsimulate="--seed 1 --runs 1000"}. */
-    @Test
-    @EnabledIfSystemProperty(named = "simulate", matches = ".+")
-    void theRunsAskedFor() {
-        assertThat(Simulate.run(List.of(System.getProperty("simulate", "").split(" "))))
-                .isZero();
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.MultisiteCallbacks;
@@ -15,6 +16,7 @@ import io.spirula.simulator.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests realms with several zone groups, and with clusters whose indexes split. */
@@ -37,6 +39,7 @@ class RealmShapesTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void shardsSplitOnBothSidesWhileTheyReceiveAndNothingStalls() {
         SimRealm realm = new SimRealm(simulation, 2, 1, true);
         realm.await(MultisiteWorkload.createBuckets(realm.zones.getFirst().gateway()));

@@ -2,11 +2,14 @@ package io.spirula.simulator.zones;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs some random schedules for realms. */
+@Tag(Tier.CI)
 class RealmSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 65, 566, 3200692})

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
@@ -48,11 +49,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests single situations of two zones on a link of 20 Mbit/s with a round trip of 100 ms, in virtual time. */
+@Tag(Tier.CI)
 class ReplicationTest {
     private final Simulation simulation = new Simulation(1);
     private final SimRealm realm = new SimRealm(simulation, 2, 1, false);

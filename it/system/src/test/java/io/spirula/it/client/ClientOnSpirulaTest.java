@@ -3,12 +3,15 @@ package io.spirula.it.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the client's tests on Spirula. */
+@Tag(Tier.CI)
 class ClientOnSpirulaTest extends AdminContract {
     private final InProcessCluster cluster = InProcessCluster.builder().osds(3).start();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.event.ObjectEvent;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.EventPage;
 import io.spirula.librados.EventPosition;
 import io.spirula.librados.IoCtx;
@@ -15,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reader gets each write of a pool once, in order, while OSDs stop and start and placement groups split. */
+@Tag(Tier.CI)
 class EventsOfPoolTest {
     private static final int OBJECTS = 20;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.NotifyReplies;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.Notification;
 import io.spirula.librados.Rados;
@@ -13,9 +14,11 @@ import io.spirula.testing.InProcessCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests one object with a thousand watchers, as the header of a disk image that many hosts have open. */
+@Tag(Tier.Nightly.LIMITS)
 class ManyWatchersTest {
     private static final int CLIENTS = 4;
     private static final int WATCHERS = 1000;

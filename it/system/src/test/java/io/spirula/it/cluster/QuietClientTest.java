@@ -2,6 +2,7 @@ package io.spirula.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * JVM without options.
  */
 @SpirulaCluster(osds = 1)
+@Tag(Tier.Nightly.LAUNCHERS)
 class QuietClientTest {
     private static final List<String> CLIENT =
             List.of("netty-buffer-", "netty-common-", "netty-resolver-", "netty-transport-", "slf4j-api-");

@@ -8,6 +8,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * that fail with another errno, with the reason. Commands that upstream Ceph accepts may be refused. Upstream Ceph's
  * answers are recorded; {@code -Dspirula.record=bad} records them again.
  */
+@Tag(Tier.CI)
 class BadArgumentsTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final boolean RECORD =

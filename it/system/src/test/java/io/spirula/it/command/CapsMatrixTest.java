@@ -7,7 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.types.Errno;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,13 +19,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tries many operations with many different capabilities through upstream librados. The results must be equal to those
  * of upstream Ceph, which are recorded in caps-matrix.jsonl.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class CapsMatrixTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

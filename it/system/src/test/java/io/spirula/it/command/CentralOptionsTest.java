@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.DaemonRun;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
@@ -13,11 +14,13 @@ import io.spirula.testing.InProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the Java client and the daemons honor what {@code ceph config set} has stored before their start. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class CentralOptionsTest {
     @TempDir
     Path directory;

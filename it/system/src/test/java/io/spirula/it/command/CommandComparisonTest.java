@@ -10,7 +10,8 @@ import io.spirula.crush.CrushCompiler;
 import io.spirula.crush.CrushMap;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
 import io.spirula.tools.ceph.TypedCommand;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * recorded. {@code -Dspirula.record=osd} (the name of a table, or all) runs the tables on an upstream cluster and
  * writes {@code NAME.answers.json} instead of comparing.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class CommandComparisonTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String RECORD = System.getProperty("spirula.record", "");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Seeds;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
@@ -13,6 +15,7 @@ import java.util.Random;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * nothing may change, and every daemon must continue to run. Repeat a run with {@code -Dspirula.seed=N}, which each run
  * prints.
  */
+@Tag(Tier.CI)
 class MalformedCommandTest {
     private static final int LONGEST_ANSWER = 1 << 10;
     private static final int DAMAGED_TEXTS = 400;
@@ -37,7 +41,7 @@ class MalformedCommandTest {
             "{\"prefix\":\"\"}",
             "{\"prefix\":\"bogus\"}");
 
-    private static final long SEED = Long.getLong("spirula.seed", System.nanoTime());
+    private static final long SEED = Seeds.ofCommit();
     private static InProcessCluster cluster;
     private static Rados rados;
 

@@ -7,7 +7,8 @@ import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.tools.ceph.TypedCommand;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,13 +16,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the output and exit codes of Spirula's {@code ceph} with upstream Ceph's on the same cluster: valid and
  * invalid command lines, help, completion, formats, and the interactive mode.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class OurCommandLineTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
     private static UpstreamCluster cluster;

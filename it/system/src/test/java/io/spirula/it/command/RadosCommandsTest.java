@@ -6,7 +6,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
@@ -26,11 +27,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares Spirula's command {@code rados} with upstream Ceph's, on clusters of both kinds. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class RadosCommandsTest {
     @BeforeAll
     static void requireUpstream() {

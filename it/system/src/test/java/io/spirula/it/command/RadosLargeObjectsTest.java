@@ -7,7 +7,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ObjectStat;
 import io.spirula.librados.Rados;
@@ -29,13 +30,15 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code rados} at the object size limit, and its {@code --striper} against that of upstream Ceph. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class RadosLargeObjectsTest {
     private static final int MIB = 1 << 20;
     /** Only the OSDs' configuration has this limit. */

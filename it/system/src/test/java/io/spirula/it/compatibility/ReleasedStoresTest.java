@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.compatibility.Contents.Round;
 import io.spirula.it.interop.Await;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -14,11 +15,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs this build on the {@link StoredData} of each release. */
+@Tag(Tier.CI)
 class ReleasedStoresTest {
     @TempDir
     Path directory;

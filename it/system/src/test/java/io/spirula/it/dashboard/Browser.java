@@ -3,6 +3,7 @@ package io.spirula.it.dashboard;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spirula.it.support.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -86,7 +87,7 @@ final class Browser implements AutoCloseable {
      * @param profile an empty directory for the browser's data
      */
     static Browser start(Path profile, int width, int height) throws IOException {
-        HostRequirement.program(PROGRAM);
+        Prerequisites.installed("chromium python3-seccomp", PROGRAM, "/usr/share/doc/python3-seccomp");
         Process process = new ProcessBuilder(
                         "/usr/bin/python3",
                         "-c",

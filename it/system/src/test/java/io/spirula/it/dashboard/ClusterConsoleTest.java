@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.it.interop.Await;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.RadosInternals;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.Rbd;
@@ -19,13 +20,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operates the console's cluster pages in Chromium, by keyboard. */
-@SystemTier
+@SystemTest
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag(Tier.Nightly.BROWSER)
 class ClusterConsoleTest {
     private static final String HOSTILE = "<img src=x onerror=alert(1)> \"%2F+?#&";
 

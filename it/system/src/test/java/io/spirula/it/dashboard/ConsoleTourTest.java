@@ -3,7 +3,8 @@ package io.spirula.it.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,16 +17,16 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The slow uses of the console, which run only if the system property {@code screenshots} names a directory. They take
- * the pictures of docs/operate/console.md, submit the rarer dialogs, and time the page of 1,000 OSDs.
+ * The slow uses of the console: the scenes for the pictures of docs/operate/console.md, the rarer dialogs, and the page
+ * of 1,000 OSDs. That page's times are checked only together with {@code -Dscreenshots}, which needs an idle machine.
  */
-@SystemTier
-@EnabledIfSystemProperty(named = "screenshots", matches = ".+")
+@SystemTest
+@Tag(Tier.Nightly.BROWSER)
 class ConsoleTourTest {
     private ManagedCluster cluster;
     private Browser browser;
@@ -47,7 +48,9 @@ class ConsoleTourTest {
     void stop() {
         try (var _ = cluster;
                 var _ = browser) {
-            user.assertNoProblems();
+            if (user != null) {
+                user.assertNoProblems();
+            }
         }
     }
 
@@ -180,6 +183,8 @@ class ConsoleTourTest {
         user.awaitText(expected);
         Duration taken = Duration.ofNanos(System.nanoTime() - start);
         System.out.println("1,000 OSDs, " + name + ": " + taken.toMillis() + " ms");
-        assertThat(taken).isLessThan(Duration.ofSeconds(3));
+        if (System.getProperty("screenshots") != null) {
+            assertThat(taken).isLessThan(Duration.ofSeconds(3));
+        }
     }
 }

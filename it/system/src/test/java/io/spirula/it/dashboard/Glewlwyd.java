@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.spirula.it.interop.Await;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.tier.InstalledPrograms;
 import io.spirula.testing.rados.FreePorts;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -17,12 +19,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A real OpenID Connect provider: Debian's Glewlwyd, which {@code .ci/run} unpacks into the directory GLEWLWYD. */
+/** A real OpenID Connect provider: Debian's Glewlwyd, which {@code .ci/install} unpacks. */
 final class Glewlwyd implements AutoCloseable {
     static final String CLIENT_SECRET = "s3cr3t-of-the-client";
 
-    private static final Path USR = Path.of(System.getenv().getOrDefault("GLEWLWYD", "/"), "usr");
-
+    private final Path usr = InstalledPrograms.unpacked("glewlwyd");
     private final HttpClient http;
     private final int port = FreePorts.one();
     private final String api = "http://localhost:" + port + "/api/";
@@ -30,7 +31,7 @@ final class Glewlwyd implements AutoCloseable {
     private @Nullable Process process;
 
     Glewlwyd(HttpClient http) {
-        HostRequirement.check(Files.isExecutable(USR.resolve("bin/glewlwyd")), "glewlwyd is not in " + USR);
+        Prerequisites.installed("sqlite3", "sqlite3");
         this.http = http;
         admin = new CookieClient(http);
     }
@@ -42,7 +43,7 @@ final class Glewlwyd implements AutoCloseable {
     /** Starts the provider with the client {@code spirula}, which must use PKCE. */
     void start(Path directory, List<String> redirectUris) throws Exception {
         Path database = directory.resolve("glewlwyd.db");
-        String schema = Files.readString(USR.resolve("share/dbconfig-common/data/glewlwyd/install/sqlite3")) + """
+        String schema = Files.readString(usr.resolve("share/dbconfig-common/data/glewlwyd/install/sqlite3")) + """
                 UPDATE g_user_module_instance SET gumi_parameters = json_set(gumi_parameters, '$.pbkdf2-iterations', 1,
                   '$.data-format.roles', json('{"multiple": true, "read": true, "write": true}'));
                 PRAGMA journal_mode = WAL;
@@ -69,9 +70,9 @@ final class Glewlwyd implements AutoCloseable {
                 user_auth_scheme_module_path = "%2$s/scheme"
                 plugin_module_path = "%2$s/plugin"
                 database = { type = "sqlite3"; path = "%3$s"; }
-                """.formatted(port, USR.resolve("lib/glewlwyd"), database));
+                """.formatted(port, usr.resolve("lib/glewlwyd"), database));
         Path log = directory.resolve("glewlwyd.log");
-        process = new ProcessBuilder(USR.resolve("bin/glewlwyd").toString(), "--config-file=" + conf)
+        process = new ProcessBuilder(usr.resolve("bin/glewlwyd").toString(), "--config-file=" + conf)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

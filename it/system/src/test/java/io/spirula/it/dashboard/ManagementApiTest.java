@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.RadosInternals;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -18,12 +19,14 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the management API of a cluster like a script of an administrator, and like an attacker. */
+@Tag(Tier.CI)
 class ManagementApiTest {
     private static ManagedCluster cluster;
     private static String admin;

@@ -2,7 +2,9 @@ package io.spirula.it.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import io.spirula.testing.InProcessCluster;
@@ -12,11 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/operate/management-api.md. Only the address differs. */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.GUIDES)
 class ManagementGuideTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String ADDRESS = "https://10.0.0.1:8443/";
@@ -26,8 +30,7 @@ class ManagementGuideTest {
 
     @Test
     void theCommandsOfTheGuideWork() throws Exception {
-        HostRequirement.program("curl");
-        HostRequirement.program("jq");
+        Prerequisites.installed("curl jq", "curl", "jq");
         String page = Files.readString(ROOT.resolve("docs/operate/management-api.md"));
         String commands = Pattern.compile("^```sh\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE)
                 .matcher(page)

@@ -3,10 +3,13 @@ package io.spirula.it.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.spirula.it.support.Tier;
 import java.io.UncheckedIOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the management API while the active manager and its settings change. */
+@Tag(Tier.CI)
 class ManagerChangeTest {
     @Test
     void aTokenWorksWithTheNextManagerUntilTheModuleIsDisabled() {

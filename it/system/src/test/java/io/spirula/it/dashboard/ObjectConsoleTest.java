@@ -3,7 +3,8 @@ package io.spirula.it.dashboard;
 import static io.spirula.rgw.console.ConsoleClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.rgw.console.ConsoleClient;
 import io.spirula.rgw.console.ConsoleGateway;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -24,11 +25,13 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operates the S3 pages of a gateway's console in Chromium, by keyboard, and checks the results through the APIs. */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.BROWSER)
 class ObjectConsoleTest {
     private static final String FILES = "input[type=file][multiple]";
     private static final String CONFIRMATION = "Type the name to confirm";

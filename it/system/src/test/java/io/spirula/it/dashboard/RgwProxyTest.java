@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.json.Jackson;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.console.ConsoleClient;
 import io.spirula.rgw.console.ConsoleGateway;
 import io.spirula.rgw.http.TlsCertificate;
@@ -19,10 +20,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the manager's S3 proxy against a gateway with TLS. */
+@Tag(Tier.CI)
 class RgwProxyTest {
     private static final String KEYS = keys().toString();
 

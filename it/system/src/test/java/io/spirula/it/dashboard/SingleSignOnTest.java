@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.spirula.it.interop.Await;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.InProcessCluster;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -33,9 +36,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows docs/operate/single-sign-on.md with a real provider, a manager and a standalone gateway. */
-@SystemTier
+@SystemTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag(Tier.CI)
 class SingleSignOnTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String FAILED = "/#/login?error";
@@ -225,6 +229,7 @@ class SingleSignOnTest {
 
     @Test
     void theProgramsOfTheGuideGetKeysForOneBucket() throws Exception {
+        Prerequisites.installed("python3-boto3", "/usr/lib/python3/dist-packages/boto3");
         CookieClient anna = provider.newUser("anna", "anna", "reports");
         String answer = Glewlwyd.authorize(
                 anna, anna.navigate(gateway + LOGIN).replace("response_type=code", "response_type=id_token"));

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.InstalledPrograms;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -21,14 +23,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the front end of Ceph's own dashboard on the management API. It comes from Debian's package ceph-mgr-dashboard,
- * which {@code .ci/run} unpacks into the directory CEPH_DASHBOARD.
+ * which {@code .ci/install} unpacks.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.BROWSER)
 class UpstreamFrontEndTest {
     /** The pages, each with a text that it shows only with the API's data. */
     private static final Map<String, String> PAGES = Map.ofEntries(
@@ -45,9 +49,7 @@ class UpstreamFrontEndTest {
     private Path directory;
 
     private static Path frontEnd() {
-        String unpacked = System.getenv().getOrDefault("CEPH_DASHBOARD", "");
-        HostRequirement.check(!unpacked.isEmpty(), "CEPH_DASHBOARD is not set");
-        return Path.of(unpacked, "usr/share/ceph/mgr/dashboard/frontend/dist/en-US");
+        return InstalledPrograms.unpacked("ceph-mgr-dashboard").resolve("share/ceph/mgr/dashboard/frontend/dist/en-US");
     }
 
     /** Answers with a file of the front end, or passes the request to the API. */

@@ -2,13 +2,15 @@ package io.spirula.it.determinism;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.simulator.run.Simulate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that a seed is the same run in each JVM. Two runs in one JVM cannot show that, because the hash codes of enum
  * constants and the order of {@code Set.of} differ only between JVMs.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.DETERMINISM)
 class IdentityHashTest {
     private static final String ALL_EQUAL = "-XX:hashCode=2";
     private static final String COUNTED = "-XX:hashCode=3";

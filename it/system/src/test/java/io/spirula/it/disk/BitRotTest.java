@@ -10,7 +10,8 @@ import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.tools.objectstore.ObjectstoreTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  * repair it. Their output must be equal to that on an upstream cluster, which {@code -Dspirula.record=inconsistencies}
  * records: it starts an upstream cluster, damages it and writes {@code inconsistencies.txt} instead of comparing.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class BitRotTest {
     private static final int SIZE = 1 << 20;
     private static final Path RECORDED = Path.of("src/test/resources/interop/inconsistencies.txt");

@@ -8,7 +8,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -25,10 +26,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Zeroes sectors of an OSD's database. The OSD rebuilds it without ending, and the cluster restores what was lost. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class DamagedDatabaseTest {
     private static final int OBJECTS = 400;
     private static final int SECTOR = 512;

@@ -8,7 +8,9 @@ import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Seeds;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts daemons whose store has truncated, overwritten or missing files. The daemon must either end with exit code 1
  * and a message of one line, or run and return no wrong data.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class DamagedStoreTest {
     private static final int OSD_ROUNDS = 9;
     private static final int OBJECTS = 60;
@@ -95,7 +99,7 @@ class DamagedStoreTest {
 
     @Test
     void ofAnOsd() throws Exception {
-        long seed = Long.getLong("spirula.seed", System.nanoTime());
+        long seed = Seeds.ofCommit();
         System.out.println("damages from -Dspirula.seed=" + seed);
         Random random = new Random(seed);
         try (VstartCluster cluster = VstartCluster.start("--auth", "none");

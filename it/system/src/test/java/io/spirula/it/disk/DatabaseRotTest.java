@@ -8,7 +8,8 @@ import io.spirula.it.interop.OurCeph;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * writes. Upstream programs must still read all data, report the damage and repair it. If the OSD cannot start with the
  * damaged store, it must end with a message of one line, and is created again.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class DatabaseRotTest {
     /** The sizes of the objects by name. Up to 2 KiB are in the record, and more in the block file. */
     private static final Map<String, Integer> SIZES =

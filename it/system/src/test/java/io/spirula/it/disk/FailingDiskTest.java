@@ -9,13 +9,15 @@ import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.MebibyteObjects;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Makes the disk of a running OSD return EIO. The OSD must end with a message of one line, and its data must be
  * available from other OSDs. Requires root to mount a small file system.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class FailingDiskTest {
     private static final int OBJECTS = 12;
     private static final int MAX_WRITES = 200;

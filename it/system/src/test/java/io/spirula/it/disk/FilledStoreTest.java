@@ -9,6 +9,7 @@ import io.spirula.common.store.ProgressPrinter;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -25,10 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a store whose file system another program has filled. Requires root to mount a small file system. */
+@Tag(Tier.CI)
 class FilledStoreTest {
     private static final int MIB = 1 << 20;
     private static final CollectionId PG = CollectionId.of(ShardPgId.replica(new PgId(1, 0)));

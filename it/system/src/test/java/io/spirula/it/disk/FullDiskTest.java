@@ -9,7 +9,8 @@ import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.MebibyteObjects;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Fills the disk of a daemon from outside. An OSD must keep running and start again, and a monitor must end with a
  * message of one line. All acknowledged writes must exist afterwards. Requires root to mount a small file system.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class FullDiskTest {
     private static final int MAX_WRITES = 2_000;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
@@ -23,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the gateway's store for one directory on a small disk that loses its power or becomes full. Requires root to
  * mount a small file system.
  */
+@Tag(Tier.CI)
 class GatewayDiskTest {
     private static final CellAddress CELL = new CellAddress(TableSection.CURRENT);
     private static final Bytes PIECE = Bytes.zeros(BlobStore.PIECE_BYTES);

@@ -7,6 +7,7 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
+import io.spirula.it.support.Tier;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.osd.daemon.OsdMain;
 import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
@@ -18,6 +19,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Simulates a power failure immediately after {@code --mkfs} has succeeded. The stores of the monitor and the OSD must
  * be complete. Requires root to mount a small file system.
  */
+@Tag(Tier.CI)
 class MkfsPowerCutTest {
     @Test
     void whatMkfsHasMadeOutlivesAPowerCut(@TempDir Path temp) throws IOException {

@@ -11,7 +11,8 @@ import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -37,12 +38,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exports the only copies of PGs from dead OSDs, and imports them into others. Clients must read all their data. */
-@SystemTier
+@SystemTest
 @SuppressWarnings("NullAway.Init") // Each test starts its own kind of cluster.
+@Tag(Tier.CI)
 class PgRescueTest {
     private static final int OBJECTS = 40;
     private static final long FAR = 100 << 20;

@@ -7,7 +7,8 @@ import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * write in flight must exist as a whole or not at all. There is one daemon of each kind, so that no replica hides a
  * loss. {@code -Dspirula.it.cuts=100} sets the number of cuts. Requires root to mount file systems.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class PowerCutTest {
     private static final int CUTS = Integer.getInteger("spirula.it.cuts", 3);
     private static final int WRITERS = 6;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Restores an OSD's store from an old backup, which lacks acknowledged writes. The OSD must not be treated as if it had
  * the newest data.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class RestoredStoreTest {
     @TempDir
     Path temp;

@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
+import io.spirula.it.support.Prerequisites;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
@@ -14,7 +15,6 @@ import java.lang.foreign.Linker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * Mounts a separate small file system on a daemon's directory. A file occupies some of the space until the test frees
@@ -33,26 +33,26 @@ final class SmallDisk implements AutoCloseable {
     private static final Shell SHELL = new Shell(Map.of());
     private final Path image;
     private final Path mounted;
+    /** Runs if the tests are interrupted. */
+    private final Thread unmountAtExit = new Thread(this::unmount);
 
     private SmallDisk(Path image, Path mounted) {
         this.image = image;
         this.mounted = mounted;
+        Runtime.getRuntime().addShutdownHook(unmountAtExit);
     }
 
     static SmallDisk mount(Path temp, Path store, int mebibytes) throws IOException {
-        Assumptions.assumeTrue(SHELL.run("id", "-u").out().equals("0\n"), "only root can mount a file system");
+        Prerequisites.root();
+        Prerequisites.installed("e2fsprogs", "mkfs.ext4");
         Path image = temp.resolve("image");
         Path aside = temp.resolve("aside");
         SHELL.run("truncate", "-s", mebibytes + "M", image.toString()).ok();
         SHELL.run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString()).ok();
         Files.createDirectories(aside);
         Shell.Result mount = SHELL.run("mount", "-o", "loop", image.toString(), aside.toString());
-        if (mount.code() != 0) {
-            String why = "no file system of its own can be mounted here: "
-                    + mount.err().strip();
-            System.out.println("SKIPPED: " + why);
-            Assumptions.abort(why);
-        }
+        Prerequisites.check(
+                mount.code() == 0, "cannot mount a loop device: " + mount.err().strip());
         SHELL.run("cp", "-a", "--sparse=always", store + "/.", aside + "/").ok();
         SHELL.run("mount", "--move", aside.toString(), store.toString());
         // The mount cannot be moved, for example below a shared one.
@@ -181,6 +181,11 @@ final class SmallDisk implements AutoCloseable {
     /** Unmounts the file system, whose contents are lost. The daemon must not be running any more. */
     @Override
     public void close() {
+        Runtime.getRuntime().removeShutdownHook(unmountAtExit);
+        unmount();
+    }
+
+    private void unmount() {
         SHELL.run("umount", "-l", mounted.toString());
     }
 }

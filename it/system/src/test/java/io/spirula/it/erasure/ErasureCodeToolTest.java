@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.erasure.ErasureCode;
 import io.spirula.it.interop.UpstreamCeph;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Seeds;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.tools.erasure.ErasureCodeTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * random profiles. Upstream Ceph's tool only gets sets of chunks that suffice; {@link DecodableChunkSets} knows its
  * plugins' answers to all sets.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class ErasureCodeToolTest {
     /** A program's output and exit code. */
     private record Run(int code, String out, String err) {}
@@ -98,7 +102,7 @@ class ErasureCodeToolTest {
 
     @Test
     void chunksOfRandomProfilesAreUpstreamsAndSufficeInTheSameSets() throws Exception {
-        long seed = Long.getLong("spirula.seed", System.nanoTime());
+        long seed = Seeds.ofCommit();
         System.out.println("random profiles from -Dspirula.seed=" + seed);
         Random random = new Random(seed);
         for (int i = 0; i < Integer.getInteger("spirula.profiles", 20); i++) {

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
@@ -18,11 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what pools with four data and two coding shards refuse. The expected answers are those of Ceph 16.2.15. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class ErasureCodedPoolLimitsTest {
     private static final int STRIPE = 16384;
 

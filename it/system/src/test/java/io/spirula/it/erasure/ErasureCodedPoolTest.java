@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
@@ -17,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes to a pool with four data and two coding shards on seven OSDs, while OSDs stop and start. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class ErasureCodedPoolTest {
     private static final int OBJECTS = 12;
 

@@ -10,7 +10,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.rgw.http.TestCertificate;
 import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.notification.KafkaEndpoint;
@@ -36,6 +37,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,8 +45,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends events to a real Kafka broker, and reads them with Kafka's consumer. */
-@SystemTier
+@SystemTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tier.Nightly.KAFKA)
 class KafkaBrokerTest {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 

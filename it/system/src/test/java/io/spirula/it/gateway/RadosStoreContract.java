@@ -20,9 +20,8 @@ abstract class RadosStoreContract extends GatewayStoreContract {
     private static @Nullable StoreClient client;
     private boolean isOpened;
 
-    static void connect(RadosBuilder cluster) {
-        client = new StoreClient(cluster);
-    }
+    /** Returns a builder for a client of the cluster. */
+    abstract RadosBuilder administrator();
 
     @AfterAll
     static void disconnect() {
@@ -34,7 +33,10 @@ abstract class RadosStoreContract extends GatewayStoreContract {
 
     @Override
     protected GatewayStore open() throws Exception {
-        StoreClient connected = Objects.requireNonNull(client);
+        if (client == null) {
+            client = new StoreClient(administrator());
+        }
+        StoreClient connected = client;
         if (!isOpened) {
             connected.clear();
             isOpened = true;

@@ -2,22 +2,31 @@ package io.spirula.it.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
+import io.spirula.librados.RadosBuilder;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.testing.InProcessCluster;
 import io.spirula.testing.SpirulaCluster;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SpirulaCluster
+@Tag(Tier.CI)
 class RadosStoreTest extends RadosStoreContract {
-    @BeforeAll
-    static void connect(InProcessCluster cluster) {
-        connect(cluster.client());
+    private final InProcessCluster cluster;
+
+    RadosStoreTest(InProcessCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Override
+    RadosBuilder administrator() {
+        return cluster.client();
     }
 
     @Test
-    void protectedPoolsCannotBeDeleted(InProcessCluster cluster) throws Exception {
+    void protectedPoolsCannotBeDeleted() throws Exception {
         try (StoreClient client = new StoreClient(cluster.client());
                 RadosStore store = client.open(RadosStoreSettings.DEFAULT)) {
             store.protectPools().get();
@@ -29,7 +38,7 @@ class RadosStoreTest extends RadosStoreContract {
     }
 
     @Test
-    void theStoreNamesItsCluster(InProcessCluster cluster) throws Exception {
+    void theStoreNamesItsCluster() throws Exception {
         try (StoreClient client = new StoreClient(cluster.client());
                 RadosStore store = client.open(RadosStoreSettings.DEFAULT)) {
             assertThat(store.cluster()).contains(cluster.fsid());

@@ -3,6 +3,7 @@ package io.spirula.it.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
@@ -40,6 +42,7 @@ import software.amazon.awssdk.services.s3.model.S3Request;
  * gateway's answer or its stored state. An XML element must be refused, or be named by a parser: documents are stored
  * as they came, so the state proves nothing about them.
  */
+@Tag(Tier.CI)
 class ServiceModelTest {
     /** The members without an effect, as patterns of "operation member", with the reasons. */
     private static final Map<String, String> HARMLESS = Map.ofEntries(

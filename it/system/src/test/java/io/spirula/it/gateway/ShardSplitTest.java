@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
@@ -25,10 +26,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests tables whose shards are split and merged while several gateways change them. */
 @SpirulaCluster
+@Tag(Tier.CI)
 class ShardSplitTest {
     private static final String TABLE = "bucket.split";
     private static final int PARALLEL = 16;

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/operate/backup.md in a cluster that changes after its backup, and then loses all but the OSDs. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class BackupGuideTest {
     private static final String SITE = "export CEPH_CONF=/tmp/c/ceph.conf\n";
 

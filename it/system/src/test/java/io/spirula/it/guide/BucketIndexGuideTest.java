@@ -2,16 +2,20 @@ package io.spirula.it.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the runbook's commands for BUCKET_INDEX_DAMAGED on two buckets that have lost their indexes. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class BucketIndexGuideTest {
     private static final String SITE = """
             export CEPH_CONF=/tmp/c/ceph.conf
@@ -33,6 +37,7 @@ class BucketIndexGuideTest {
 
     @Test
     void oneBucketIsRebuiltAndTheOtherRemoved(@TempDir Path temp) throws IOException {
+        Prerequisites.installed("curl", "curl");
         GuidePage runbook = new GuidePage("operate/health-checks.md", temp);
         int port = FreePorts.row(2);
         String site = SITE.replace("PORT", Integer.toString(port + 1));

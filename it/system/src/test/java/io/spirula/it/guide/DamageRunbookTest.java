@@ -3,18 +3,21 @@ package io.spirula.it.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the runbook's commands for OBJECT_DAMAGED, MDS_DAMAGE and MON_STORE_DAMAGED on a cluster with that damage. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class DamageRunbookTest {
     /** The runbook's commands for a packaged installation get their equivalents for vstart. */
     private static final String SITE = """

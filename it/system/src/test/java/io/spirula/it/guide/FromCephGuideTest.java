@@ -6,17 +6,20 @@ import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Executes the commands of docs/operate/from-ceph.md: moves data from an upstream cluster to Spirula's, and back. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class FromCephGuideTest {
     @TempDir
     Path temp;

@@ -2,30 +2,29 @@ package io.spirula.it.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.dashboard.HostRequirement;
 import io.spirula.it.interop.Await;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.InstalledPrograms;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Executes docs/operate/from-minio.md with a real MinIO, and then docs/operate/standalone-to-cluster.md. The variable
- * MINIO_BIN names the directory with minio and mc.
- */
-@SystemTier
+/** Executes docs/operate/from-minio.md with a real MinIO, and then docs/operate/standalone-to-cluster.md. */
+@SystemTest
+@Tag(Tier.Nightly.GUIDES)
 class FromMinioGuideTest {
-    private static final String BIN = System.getenv().getOrDefault("MINIO_BIN", "");
     private static final Pattern PORT = Pattern.compile("\\b9([012])00\\b");
     private static final String ENVIRONMENT = """
-            export PATH=$MINIO_BIN:$PATH MC_CONFIG_DIR=/tmp/mc MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=root-secret
+            export MC_CONFIG_DIR=/tmp/mc MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=root-secret
             export AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=root-secret
             export MC_HOST_old=http://root:root-secret@127.0.0.1:9000
             export MC_HOST_cluster=http://root:root-secret@127.0.0.1:9200
@@ -53,6 +52,8 @@ class FromMinioGuideTest {
             mc ilm rule add --noncurrent-expire-days 30 old/photos
             """;
 
+    private static Path minio;
+
     private final int ports = FreePorts.row(3);
     private final GuidePage moving;
     private final GuidePage growing;
@@ -64,7 +65,8 @@ class FromMinioGuideTest {
 
     @BeforeAll
     static void requireMinio() {
-        HostRequirement.check(Files.isExecutable(Path.of(BIN, "minio")), "MINIO_BIN names no directory with minio");
+        Prerequisites.installed("curl jq", "curl", "jq");
+        minio = InstalledPrograms.fromConda("minio");
     }
 
     @AfterEach
@@ -73,8 +75,11 @@ class FromMinioGuideTest {
     }
 
     private String run(String commands) {
-        return moving.run(PORT.matcher(ENVIRONMENT + commands)
-                        .replaceAll(port -> Integer.toString(ports + Integer.parseInt(port.group(1)))))
+        // The guide's commands replace /tmp/, which the path of the checkout may contain.
+        String path = "PATH=$PWD/" + Path.of("").toAbsolutePath().relativize(minio.getParent()) + ":$PATH\n";
+        return moving.run(path
+                        + PORT.matcher(ENVIRONMENT + commands)
+                                .replaceAll(port -> Integer.toString(ports + Integer.parseInt(port.group(1)))))
                 .ok()
                 .out();
     }

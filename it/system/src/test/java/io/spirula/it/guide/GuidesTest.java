@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
@@ -28,6 +29,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles and runs every Java example of README.md, docs/use/librados.md and docs/use/rbd.md, and runs the commands of
  * docs/use/vstart.md in a shell.
  */
+@Tag(Tier.Nightly.GUIDES)
 class GuidesTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String IMPORTS = """
@@ -146,7 +149,7 @@ class GuidesTest {
     }
 
     @Test
-    @SystemTier
+    @SystemTest
     void theCommandsOfTheRbdGuide() throws IOException {
         String commands = blocks("docs/use/rbd.md", "sh")
                 .getFirst()
@@ -159,7 +162,7 @@ class GuidesTest {
     }
 
     @Test
-    @SystemTier
+    @SystemTest
     void theCommandsOfTheVstartGuide() throws Exception {
         String commands = blocks("docs/use/vstart.md", "sh").stream()
                 .filter(b -> b.contains("vstart start"))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import io.spirula.it.interop.OurCeph;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.EventPage;
 import io.spirula.librados.EventPosition;
 import io.spirula.librados.IoCtx;
@@ -18,10 +19,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the hook and the reader of docs/use/hooks.md, and uses them with the commands of the page. */
+@Tag(Tier.Nightly.GUIDES)
 class HooksGuideTest {
     private static final String PAGE = "docs/use/hooks.md";
 

@@ -2,7 +2,8 @@ package io.spirula.it.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Executes the commands of docs/operate/monitors-lost.md on a cluster that loses its monitors in every way that the
  * document describes. Only the directory and the ports differ.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class LostMonitorsGuideTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final int FIRST_NEW_PORT = 13305;

@@ -8,8 +8,9 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.UpstreamCeph;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows docs/operate/rbd-mirroring.md with upstream rbd-mirror. The script it/longrun/mirror-images has more cases,
  * and upstream sites.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class MirroringGuideTest {
     /** Shortens the daemons' waits, and defines the test's own steps. */
     private static final String PRELUDE = """
@@ -40,7 +43,7 @@ class MirroringGuideTest {
 
     @Test
     void imagesFollowAPlannedChangeOfSitesAndADisaster(@TempDir Path temp) throws IOException, InterruptedException {
-        UpstreamCeph.require(List.of("/usr/bin/rbd", "/usr/bin/rbd-mirror"), "ceph-common rbd-mirror");
+        Prerequisites.installed("ceph-common rbd-mirror", "/usr/bin/rbd", "/usr/bin/rbd-mirror");
         GuidePage guide = new GuidePage("operate/rbd-mirroring.md", temp);
         List<String> start = guide.blocks("Mirroring disk images to another site");
         sites = PRELUDE + start.get(1);

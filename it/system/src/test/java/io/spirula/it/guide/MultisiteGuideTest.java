@@ -3,7 +3,8 @@ package io.spirula.it.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -36,13 +38,13 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
-import software.amazon.awssdk.services.s3.model.Tag;
 
 /**
  * Executes the commands of docs/operate/multisite.md on two clusters, one of which is killed while a client writes to
  * it. Only the directories and the ports differ.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class MultisiteGuideTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String BUCKET = "photos";
@@ -210,7 +212,10 @@ class MultisiteGuideTest {
                 .toList();
         west.completeMultipartUpload(
                 b -> b.bucket(BUCKET).key("parts").uploadId(upload).multipartUpload(m -> m.parts(parts)));
-        Tag tag = Tag.builder().key("colour").value("red").build();
+        var tag = software.amazon.awssdk.services.s3.model.Tag.builder()
+                .key("colour")
+                .value("red")
+                .build();
         west.putObjectTagging(b -> b.bucket(BUCKET).key("old").tagging(t -> t.tagSet(tag)));
         east.putObjectLegalHold(
                 b -> b.bucket(BUCKET).key("old").legalHold(h -> h.status(ObjectLockLegalHoldStatus.ON)));

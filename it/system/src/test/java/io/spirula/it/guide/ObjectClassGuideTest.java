@@ -2,6 +2,7 @@ package io.spirula.it.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
@@ -10,10 +11,12 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the object class of docs/use/object-classes.md, and calls it as the page does. */
+@Tag(Tier.Nightly.GUIDES)
 class ObjectClassGuideTest {
     private static final String PAGE = "docs/use/object-classes.md";
 

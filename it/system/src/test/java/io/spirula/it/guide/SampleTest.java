@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Docker;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.support.Tier;
 import io.spirula.it.tier.ReleaseDirectory;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +31,7 @@ class SampleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"notes", "backup"})
+    @Tag(Tier.Nightly.GUIDES)
     void aSampleCompilesAndItsTestPasses(String sample) throws Exception {
         assertThat(build(sample, installedModules(), "-o")).contains("Tests run: 1, Failures: 0");
     }
@@ -45,7 +48,8 @@ class SampleTest {
      * use.
      */
     @Test
-    @SystemTier
+    @SystemTest
+    @Tag(Tier.Nightly.RELEASE)
     void theUploadServiceWorksInProcessAndOnContainers() throws Exception {
         Docker.requireImage();
         Path repository = repository();

@@ -20,6 +20,8 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.it.support.Seeds;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,6 +54,7 @@ import org.junit.jupiter.api.Test;
  * the log, memory must stay limited, and a normal client must continue to work. Repeat a run with
  * {@code -Dspirula.seed=N}, which each run prints.
  */
+@Tag(Tier.CI)
 class FuzzTest {
     private static final int ROUNDS = 6;
     private static final int PATIENCE_MILLIS = 30_000;
@@ -68,7 +72,7 @@ class FuzzTest {
         }
     }
 
-    private final long seed = Long.getLong("spirula.seed", System.nanoTime());
+    private final long seed = Seeds.ofCommit();
     private final Random random = new Random(seed);
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
     private AppenderBase<ILoggingEvent> appender;

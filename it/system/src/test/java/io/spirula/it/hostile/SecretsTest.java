@@ -13,7 +13,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.testing.rados.FreePorts;
@@ -41,6 +42,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,7 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Gives marker secrets to real daemons at their highest debug levels, in accepted, denied and malformed requests and
  * starts. No log, report or output may contain one, and only the owner may read the files that do.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class SecretsTest {
     /** The start of each secret that the test may choose freely. The rest says where it was planted. */
     private static final String MARKER = "s3cr3t";

@@ -2,15 +2,18 @@ package io.spirula.it.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Ansible role on hosts that have nothing but Debian. */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.ANSIBLE)
 class AnsibleTest {
     /** An inventory as for ceph-ansible. Its names are not those that the hosts have. */
     private static final String INVENTORY = """

@@ -3,9 +3,11 @@ package io.spirula.it.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,7 +15,8 @@ import org.junit.jupiter.api.Test;
  * used. The third host loses its power while it installs the package, and returns. With more than three hosts
  * ({@code -Dspirula.it.hosts=5}), the same happens to the fourth, which is lost for good.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.HOSTS)
 class DeploymentTest {
     private static final int HOSTS = Integer.getInteger("spirula.it.hosts", 3);
     private static final Duration PATIENCE = Duration.ofMinutes(10);

@@ -2,10 +2,10 @@ package io.spirula.it.hosts;
 
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.support.Prerequisites;
 import io.spirula.it.tier.ReleaseDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -13,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** Hosts 1 to n with the current Debian package, made by {@code it/system/hosts/lab}. Host N is hN at 10.99.0.N. */
 final class HostLab implements AutoCloseable {
@@ -36,31 +34,12 @@ final class HostLab implements AutoCloseable {
         turn.lock();
     }
 
-    /** Skips the test if there is no package, or this machine can't run such hosts. Fails instead if CI=true. */
+    /** Skips the test if this machine can't run such hosts. Fails instead if CI=true. */
     static HostLab require() throws IOException {
-        Path found = null;
-        try (Stream<Path> files = Files.list(ReleaseDirectory.PATH)) {
-            found = files.filter(f -> f.toString().endsWith(".deb")).findFirst().orElse(null);
-        } catch (IOException e) {
-            // The same as no package.
-        }
-        Shell shell = new Shell(Map.of());
-        String missing = found == null
-                ? "no Debian package: build with -Psystem"
-                : shell.run("sh", "-c", "[ $(id -u) = 0 ] && which debootstrap systemd-nspawn ip ansible-playbook ssh")
-                                        .code()
-                                != 0
-                        ? "hosts need root, debootstrap, systemd-container, iproute2, ansible-core and openssh-client"
-                        : "";
-        if (found == null || !missing.isEmpty()) {
-            if ("true".equals(System.getenv("CI"))) {
-                throw new AssertionError(missing);
-            }
-            System.out.println("SKIPPED: " + missing);
-            Assumptions.abort(missing);
-            throw new IllegalStateException(missing);
-        }
-        HostLab lab = new HostLab(found);
+        Prerequisites.root();
+        Prerequisites.installed("debootstrap systemd-container iproute2", "debootstrap", "systemd-nspawn", "ip");
+        Prerequisites.installed("ansible-core openssh-client", "ansible-playbook", "ssh");
+        HostLab lab = new HostLab(ReleaseDirectory.file("*.deb"));
         try {
             lab.lab("root").ok();
             lab.lab("destroy").ok(); // Hosts of a test that was killed.

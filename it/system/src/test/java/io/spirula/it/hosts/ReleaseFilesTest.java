@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.support.Tier;
 import io.spirula.it.tier.ReleaseDirectory;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,13 +21,15 @@ import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Examines the files of the release as somebody would who has downloaded them. */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.RELEASE)
 class ReleaseFilesTest {
     private static final Path MAVEN = ReleaseDirectory.PATH.resolve("maven/io/spirula");
 

@@ -8,6 +8,7 @@ import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
@@ -37,6 +38,7 @@ import java.util.Random;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the command {@code rbd}, and with it the library, without upstream Ceph. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tier.CI)
 class RbdCommandTest {
     private final InProcessCluster cluster =
             InProcessCluster.builder().osds(1).poolPlacementGroups(2).start();

@@ -3,7 +3,8 @@ package io.spirula.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,7 +22,8 @@ import org.junit.jupiter.api.Test;
  * Another pool on the same OSDs must not be affected, and the waiting requests must be served in order after the
  * recovery.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class BackoffTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int OBJECTS = 100;

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -22,6 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts daemons and clients with an invalid setup. They must end with a message of one line and the exit code of
  * upstream Ceph's programs, and must not affect the others. In this cluster osd.0 is stopped and the rest serves.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class BadStartTest {
     private static final String ANOTHER_KEY = "AQDRxVxnAAAAABAAmJ8sCz4dJ4Wkqg1xtlpXGg==";
     private static final String ANOTHER_FSID = "11111111-1111-1111-1111-111111111111";

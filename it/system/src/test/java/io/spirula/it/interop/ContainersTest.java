@@ -6,7 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.guide.GuidePage;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.containers.ContainerCluster;
 import io.spirula.testing.rados.FreePorts;
 import io.spirula.tools.s3.S3Client;
@@ -20,10 +22,11 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SystemTier
+@SystemTest
 class ContainersTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -37,7 +40,9 @@ class ContainersTest {
     private static final Duration CUT = Duration.ofSeconds(Integer.getInteger("spirula.it.cutSeconds", 20));
 
     @Test
+    @Tag(Tier.Nightly.CONTAINERS)
     void theGuideStartsAGatewayWithoutACluster(@TempDir Path temp) throws IOException {
+        Prerequisites.installed("curl", "curl");
         int port = FreePorts.one();
         String name = "s3-" + UUID.randomUUID();
         String commands = new GuidePage("operate/containers.md", temp)
@@ -59,6 +64,7 @@ class ContainersTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.CONTAINERS)
     void aLeaderThatIsCutOffAnswersNothingAndTheOthersGoOn() {
         try (ContainerCluster cluster = ContainerCluster.builder()
                 .image(Docker.IMAGE)
@@ -140,6 +146,7 @@ class ContainersTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void upstreamProgramsWorkWhileAnOsdIsCutOffPausedAndKilled() {
         try (ContainerCluster cluster = ContainerCluster.builder()
                 .image(Docker.IMAGE)

@@ -2,16 +2,19 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ends a real daemon with signals, and checks which of the ends the next start reports to the cluster. */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.LAUNCHERS)
 class CrashReportsTest {
     @TempDir
     Path directory;

@@ -1,8 +1,8 @@
 package io.spirula.it.interop;
 
+import io.spirula.it.support.Prerequisites;
 import io.spirula.it.tier.ReleaseDirectory;
 import java.util.Map;
-import org.junit.jupiter.api.Assumptions;
 
 /** The Docker engine of this host, and the image of the current build. */
 public final class Docker {
@@ -10,17 +10,19 @@ public final class Docker {
 
     private Docker() {}
 
-    /** Loads the image of the release. Skips the test if there is no Docker engine, or fails if CI=true. */
+    /**
+     * Loads the image of the release if this run has built one, and otherwise makes the same image from the
+     * distribution. A Docker engine is one of the test's {@link Prerequisites}.
+     */
     public static void requireImage() {
+        Prerequisites.installed("docker.io", "docker");
         Shell shell = new Shell(Map.of());
-        Shell.Result engine = shell.run("sh", "-c", "command -v docker > /dev/null && docker version");
-        if (engine.code() != 0) {
-            String message = "no Docker engine answers: " + engine.err().strip();
-            if ("true".equals(System.getenv("CI"))) {
-                throw new AssertionError(message);
-            }
-            System.out.println("SKIPPED: " + message);
-            Assumptions.abort(message);
+        Shell.Result engine = shell.run("docker", "version");
+        Prerequisites.check(
+                engine.code() == 0, "no Docker engine answers: " + engine.err().strip());
+        if (!Boolean.getBoolean("spirula.release")) {
+            shell.run("container/image", IMAGE).ok();
+            return;
         }
         String archive = ReleaseDirectory.file("*-image-*.tar").toString();
         String loaded = shell.run("docker", "load", "--quiet", "--input", archive)

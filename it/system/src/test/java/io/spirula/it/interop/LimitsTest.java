@@ -2,16 +2,19 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests upstream clients that are blocklisted, or that write to a full cluster. They must get an error, but may still
  * delete data.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class LimitsTest {
     @BeforeAll
     static void upstream() {

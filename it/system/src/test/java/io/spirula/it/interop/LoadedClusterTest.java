@@ -3,15 +3,18 @@ package io.spirula.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Changes a cluster while upstream Ceph's rados bench writes to it. All objects must exist afterwards with their
  * contents.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class LoadedClusterTest {
     @BeforeAll
     static void upstream() {

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.LockInfo;
 import io.spirula.common.pg.LockType;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.HeldLock;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
@@ -19,11 +20,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests locks of Spirula's client together with those of python3-rados and of the command {@code rados lock}. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class LocksTest {
     /** Runs one statement with {@code io}, and prints the name of its exception. */
     private static final String PYTHON = """

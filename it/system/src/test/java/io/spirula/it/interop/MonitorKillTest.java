@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,7 +18,8 @@ import org.junit.jupiter.api.Test;
  * makes changes. Every acknowledged change must be on every monitor afterwards. There are two rounds, or as many as
  * {@code -Dmonitor.kills=N} sets. Prints how long the changes had to wait.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class MonitorKillTest {
     private static final int MONITORS = 5;
     private static final String[] NAMES = {"mon.a", "mon.b", "mon.c", "mon.d", "mon.e"};

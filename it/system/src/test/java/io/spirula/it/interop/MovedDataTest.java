@@ -4,7 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Moves placement groups by an operator's commands. Their data must go where upstream Ceph's osdmaptool predicts. All
  * other data must stay and not be copied, and no concurrent write may be lost.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class MovedDataTest {
     private static final String POOL = "moved";
     private static final Pattern UP = Pattern.compile("(?m)^(1\\.[0-9a-f]+) raw .* up \\(\\[([0-9,]*)\\].*$");

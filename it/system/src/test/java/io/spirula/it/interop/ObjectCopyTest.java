@@ -3,20 +3,23 @@ package io.spirula.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that upstream Ceph's {@code rados cp}, which lets the OSDs copy, works between all placement groups and OSDs.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class ObjectCopyTest {
     private static final int COPIES = 12;
 

@@ -2,13 +2,15 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs every operation on objects through upstream librados, and every command of the upstream rados program. The
  * results must be equal to those of upstream Ceph, which are recorded beside the scripts.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class ObjectOperationsTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/interop");
 

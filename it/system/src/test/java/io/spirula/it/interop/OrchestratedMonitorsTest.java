@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.security.auth.module.UnixSystem;
 import io.spirula.common.types.EntityName;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.ClusterBlueprint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts monitors with the arguments that Rook uses. Each has a separate address. All of them get the names and
  * addresses of all monitors, but not which address belongs to which name.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class OrchestratedMonitorsTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final int PORT = 3300;

@@ -2,19 +2,22 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Kills and suspends OSD processes. The other OSDs must notice it, and the OSDs must return. The simulator's tests
  * check how long this may take; this test uses real processes and sockets.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class OsdFailureTest {
     @Test
     void anOsdThatIsKilledOrStandsStillGoesDownAndOutAndComesBackIn() throws Exception {

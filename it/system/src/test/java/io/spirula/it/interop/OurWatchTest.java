@@ -7,7 +7,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.NotifyReplies;
 import io.spirula.common.types.Errno;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.it.tier.UpstreamRelease;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Notification;
@@ -25,13 +26,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests watches and notifications of Spirula's client together with upstream Ceph's rados, on Spirula's OSDs and on
  * upstream Ceph's, including the failure of a primary.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class OurWatchTest {
     private static final String RADOS = VstartCluster.BIN.resolve("rados").toString();
     private static final long PATIENCE_SECONDS = 90;

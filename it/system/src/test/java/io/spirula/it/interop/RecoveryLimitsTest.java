@@ -3,17 +3,20 @@ package io.spirula.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests upstream Ceph's commands and options for recovery and backfill, which must take effect immediately. A pause of
  * ten minutes after each object provides the time to observe the state.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class RecoveryLimitsTest {
     private static final int OSDS = 4;
     private static final int OBJECTS = 160;

@@ -3,16 +3,19 @@ package io.spirula.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that an upstream client gets current data when it lets any replica answer. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class ReplicaReadTest {
     private static final String SCRIPT = """
             import rados, sys

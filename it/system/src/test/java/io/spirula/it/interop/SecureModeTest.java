@@ -2,20 +2,23 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests a cluster in which every connection must be encrypted. Upstream clients must work, and clients without
  * encryption must be refused.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class SecureModeTest {
     private static final List<String> OPTIONS = List.of(
             "ms_cluster_mode",

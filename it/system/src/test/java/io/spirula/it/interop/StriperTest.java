@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.HeldLock;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
@@ -23,13 +24,15 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests striped objects that Spirula's client and the command {@code rados --striper} write, read and change in turn.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class StriperTest {
     private static final int KIB = 1 << 10;
 

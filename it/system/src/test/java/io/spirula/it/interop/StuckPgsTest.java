@@ -2,10 +2,12 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests placement groups that are stuck. {@code pg query} must report the reason as upstream Ceph's OSDs do, {@code pg
  * explain} must describe it in words, and following the description must solve the problem.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class StuckPgsTest {
     @TempDir
     Path directory;

@@ -6,7 +6,8 @@ import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosInternals;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Writes thousands of real files and a large one with upstream Ceph's programs and reads them with Spirula's client,
  * and the reverse. All acknowledged files must exist after every daemon was killed during further writes.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class TreeOfFilesTest {
     private static final int LARGE_BYTES = 100_000_000;
     private static final int MAX_SMALL_BYTES = 100_000;

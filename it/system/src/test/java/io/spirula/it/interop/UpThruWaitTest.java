@@ -2,9 +2,11 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a placement group serves in a new interval only after the monitors have recorded that its primary was
  * alive in it. Without monitors, it must report what it waits for; when they return, it must continue.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class UpThruWaitTest {
     @TempDir
     Path directory;

@@ -1,45 +1,29 @@
 package io.spirula.it.interop;
 
+import io.spirula.it.support.Prerequisites;
 import io.spirula.it.tier.UpstreamRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Assumptions;
+import java.util.stream.Stream;
 
 /** The unmodified Ceph programs on this host. */
 public final class UpstreamCeph {
-    private static final List<String> PROGRAMS =
-            List.of("ceph", "rados", "ceph-mon", "ceph-osd", "ceph-mgr", "ceph-authtool", "monmaptool");
-
     private UpstreamCeph() {}
 
-    /** Skips the test if upstream Ceph is not installed, or fails if CI=true. */
+    /** Makes upstream Ceph one of the test's {@link Prerequisites}. */
     public static void require() {
-        require(
-                PROGRAMS.stream().map(p -> "/usr/bin/" + p).toList(),
-                "ceph-common ceph-base ceph-mon ceph-osd ceph-mgr python3-rados");
+        Prerequisites.installed(
+                "ceph-common ceph-base ceph-mon ceph-osd ceph-mgr python3-rados",
+                Stream.of("ceph", "rados", "ceph-mon", "ceph-osd", "ceph-mgr", "ceph-authtool", "monmaptool")
+                        .map(program -> "/usr/bin/" + program)
+                        .toArray(String[]::new));
     }
 
-    /** Skips the test if a release is not installed, or fails if CI=true. */
+    /** Makes a certain release one of the test's {@link Prerequisites}. */
     public static void require(UpstreamRelease release) {
-        requireFiles(release.files(), "it/system/ceph-release make " + release.root() + " trixie");
-    }
-
-    /** Skips the test if files of Debian's packages are missing, or fails if CI=true. */
-    public static void require(List<String> files, String packages) {
-        requireFiles(files, "apt-get install " + packages);
-    }
-
-    private static void requireFiles(List<String> files, String remedy) {
-        List<String> missing =
-                files.stream().filter(f -> !Files.exists(Path.of(f))).toList();
-        if (!missing.isEmpty()) {
-            String message = missing + " are missing: " + remedy;
-            if ("true".equals(System.getenv("CI"))) {
-                throw new AssertionError(message);
-            }
-            System.out.println("SKIPPED: " + message);
-            Assumptions.abort(message);
-        }
+        Path root = release.root();
+        Prerequisites.check(
+                root == null || Files.exists(root),
+                "a newer Ceph is missing: it/system/ceph-release make " + root + " trixie");
     }
 }

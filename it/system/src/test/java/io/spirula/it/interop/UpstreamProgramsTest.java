@@ -2,18 +2,21 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the unmodified ceph, rados and python-rados with Spirula's daemons. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class UpstreamProgramsTest {
     @BeforeAll
     static void upstream() {

@@ -112,7 +112,7 @@ public final class VstartCluster implements AutoCloseable {
 
     /** Sends a signal such as STOP or CONT to a daemon. */
     void signal(String daemon, String signal) throws IOException {
-        shell.run("kill", "-" + signal, pid(daemon)).ok();
+        shell.run("sh", "-c", "kill -" + signal + " " + pid(daemon)).ok();
     }
 
     public String pid(String daemon) throws IOException {

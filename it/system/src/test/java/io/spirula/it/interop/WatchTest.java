@@ -2,15 +2,18 @@ package io.spirula.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests upstream clients that watch objects. They must receive notifications even if primaries fail and return. Their
  * watches must end when they do not answer for too long, are blocklisted, or the object is deleted.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class WatchTest {
     @Test
     void upstreamClientsGoOnWatchingWhenPrimariesDieAndComeBack() throws Exception {

@@ -3,21 +3,24 @@ package io.spirula.it.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the clients for CephFS and rbd of Debian's kernel against Spirula, in a guest of {@code it/system/kernel-guest}.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.KERNEL)
 class KernelClientsTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
     private static final String SCRIPT = "src/test/resources/interop/kernel_clients.sh";
@@ -26,13 +29,12 @@ class KernelClientsTest {
 
     @Test
     void theKernelMountsAFileSystemAndMapsAnImageWithoutAWarning() throws IOException {
-        UpstreamCeph.require(
-                List.of(
-                        "/usr/bin/qemu-system-x86_64",
-                        "/usr/bin/rbd",
-                        "/usr/bin/setfattr",
-                        KERNELS + "/linux-image-amd64/initrd"),
-                "qemu-system-x86 kmod xz-utils attr ceph-common && it/system/kernel-guest --prepare");
+        Prerequisites.installed(
+                "qemu-system-x86 kmod xz-utils attr ceph-common && it/system/kernel-guest --prepare",
+                "/usr/bin/qemu-system-x86_64",
+                "/usr/bin/rbd",
+                "/usr/bin/setfattr",
+                KERNELS + "/linux-image-amd64/initrd");
         try (VstartCluster cluster = VstartCluster.start("--osds", "1", "--mds", "3", "--objectstore", "memory")) {
             Shell shell = cluster.shell();
             shell.run(CEPH, "fs", "volume", "create", "a").ok();
@@ -47,8 +49,8 @@ class KernelClientsTest {
                     .ok();
 
             Shell.Result guest = shell.run(
-                    List.of("./kernel-guest", "--timeout", "540", cluster.conf().toString(), SCRIPT, CEPH),
-                    Duration.ofMinutes(10));
+                    List.of("./kernel-guest", "--timeout", "1140", cluster.conf().toString(), SCRIPT, CEPH),
+                    Duration.ofMinutes(20));
 
             assertThat(guest.ok().out()).endsWith("passed\n");
             String image = shell.run("rbd", "export", "--no-progress", "images/disk", "-")

@@ -7,9 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.config.HostName;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -36,7 +38,8 @@ import software.amazon.awssdk.services.s3.S3Client;
  * Runs the queries of Ceph's dashboards and alert rules, as Debian packages them, in Debian's Prometheus, which
  * collects the metrics of a cluster with the configuration in {@code docs/operate/metrics.md}.
  */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.METRICS)
 class MetricsTest {
     private static final Path DASHBOARDS = Path.of("/etc/grafana/dashboards/ceph-dashboard");
     private static final Path GUIDE = Path.of("../../docs/operate/metrics.md");
@@ -58,15 +61,14 @@ class MetricsTest {
 
     @BeforeAll
     static void packages() {
-        UpstreamCeph.require(
-                List.of(
-                        "/usr/bin/prometheus",
-                        "/usr/bin/promtool",
-                        "/usr/bin/rbd",
-                        "/usr/bin/prometheus-node-exporter",
-                        "/etc/prometheus/ceph/ceph_default_alerts.yml",
-                        DASHBOARDS.toString()),
-                "ceph-common prometheus prometheus-node-exporter ceph-prometheus-alerts ceph-grafana-dashboards");
+        Prerequisites.installed(
+                "ceph-common prometheus prometheus-node-exporter ceph-prometheus-alerts ceph-grafana-dashboards",
+                "/usr/bin/prometheus",
+                "/usr/bin/promtool",
+                "/usr/bin/rbd",
+                "/usr/bin/prometheus-node-exporter",
+                "/etc/prometheus/ceph/ceph_default_alerts.yml",
+                DASHBOARDS.toString());
     }
 
     @Test

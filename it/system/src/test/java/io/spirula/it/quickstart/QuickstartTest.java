@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.rgw.console.ConsoleClient;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,11 +25,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ./quickstart} in a copy of the sources whose path has a blank. */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.QUICKSTART)
 class QuickstartTest {
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final String GATEWAY_PORT = "S3 endpoint +http://127.0.0.1:(\\d+)";
@@ -72,6 +76,7 @@ class QuickstartTest {
 
     @Test
     void theFirstTenMinutes() throws Exception {
+        Prerequisites.installed("iproute2", "ss");
         String first = quickstart();
         assertThat(first).contains("Building Spirula", "Starting a monitor");
         assertThat(checkout.resolve("tools/target/spirula/lib/aot")).doesNotExist();

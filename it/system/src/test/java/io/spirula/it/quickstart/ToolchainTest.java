@@ -1,12 +1,13 @@
 package io.spirula.it.quickstart;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,8 +20,10 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ones. Their {@code java} starts this JDK, and their {@code mvn} runs the shell commands in the variable
  * {@code BUILD}.
  */
+@Tag(Tier.Nightly.LAUNCHERS)
 class ToolchainTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
@@ -43,9 +47,9 @@ class ToolchainTest {
     @BeforeEach
     void serve() throws Exception {
         checkout = Files.createDirectory(temp.toRealPath().resolve("a checkout"));
-        String copy =
-                "tar -C \"$0\" -c mvnw quickstart release run-tests tools/src/build tools/packaging/src/main/dist | tar -C \"$1\" -x";
-        shell.run("sh", "-c", copy, ROOT.toString(), checkout.toString()).ok();
+        String copy = "tar -C \"$0\" -c mvnw quickstart release run-tests pom.xml .ci it/system/durations.tsv"
+                + " {osd,mon}/pom.xml tools/src/build tools/packaging/src/main/dist | tar -C \"$1\" -x";
+        shell.run("bash", "-c", copy, ROOT.toString(), checkout.toString()).ok();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = SimpleFileServer.createFileServer(address, temp, SimpleFileServer.OutputLevel.NONE);
         server.start();
@@ -166,7 +170,7 @@ class ToolchainTest {
 
     @Test
     void theScriptsNeedNoOptionOfTheGnuTools() throws IOException {
-        assumeTrue(Files.exists(Path.of("/bin/busybox")), "busybox is not installed");
+        Prerequisites.installed("busybox", "/bin/busybox");
         Path bin = Files.createDirectory(temp.resolve("busybox"));
         Path busybox = Files.copy(Path.of("/bin/busybox"), bin.resolve("busybox"));
         shell.run(busybox.toString(), "--install", "-s", bin.toString()).ok();
@@ -200,7 +204,7 @@ class ToolchainTest {
     }
 
     @Test
-    void theSummaryCountsOnlyThisRunAndNamesWhatWasLeftOut() {
+    void theSummaryCountsOnlyThisRunAndNamesWhatWasLeftOut() throws IOException {
         report("Old", "<testcase classname='a.OldTest' name='x'><error message='gone&#10;wrong'/></testcase>", 1);
         Shell.Result failed = run("run-tests");
         assertThat(failed.code()).isEqualTo(1);
@@ -211,16 +215,57 @@ class ToolchainTest {
         report("New", cases, 0);
         assertThat(run("run-tests").ok().out())
                 .contains(
-                        "Passed:   1\nFailed:   0\nSkipped:  1\n  BTest: needs root\n", "run-tests --system", "PASSED");
+                        "Passed:   1\nFailed:   0\nSkipped:  1\n  BTest: needs root\n",
+                        "run-tests --ci",
+                        " kernel ",
+                        "PASSED");
 
-        shell.run(checkout + "/run-tests", "New#x").ok();
-        Shell.Result misspelled = shell.run(checkout + "/run-tests", "New", "Typo");
-        assertThat(misspelled.out()).contains("Typo, which is no test class").doesNotContain("PASSED");
+        program("a checkout/osd/src/test/java/a/ATest.java", "");
+        shell.run(checkout + "/run-tests", "ATest#x").ok();
+        assertThat(refusal("run-tests", "ATest", "Typo")).contains("there is no test class Typo");
+        assertThat(run("run-tests", "ATest#x+typo").out())
+                .contains("there is no test ATest#typo")
+                .doesNotContain("PASSED");
 
         report("New", cases, 1);
-        assertThat(refusal("run-tests")).as("a module does not compile").contains("FAILED");
+        assertThat(refusal("run-tests")).as("a test's JVM has crashed").contains("FAILED");
         environment.put("BUILD", "");
-        assertThat(refusal("run-tests")).contains("no test has run");
+        assertThat(run("run-tests").out()).contains("no test has run");
+        assertThat(refusal("run-tests")).contains("FAILED");
+    }
+
+    @Test
+    void theSummaryShowsWhereTheTimeWent() {
+        report("A", "<testsuite name='ATest' time='2.2'/><testsuite name='BTest' time='61'/>", 0);
+        assertThat(run("run-tests").out())
+                .containsPattern("Phases:\n +\\d+ s +\\d+ % idle  Building\n.* idle  Testing\n")
+                .contains("Slowest classes:\n    61 s  BTest\n     2 s  ATest\n");
+    }
+
+    @Test
+    void oneClassBuildsOnlyItsModuleAndTheFixturesThatItUses() throws IOException {
+        program("a checkout/mon/src/test/java/a/ATest.java", "");
+        program("a checkout/common/core/pom.xml", "");
+        program("a checkout/osd/target/selected", "");
+        environment.put("BUILD", "echo \"$*\"");
+        run("run-tests", "ATest");
+        assertThat(checkout.resolve(".toolchain/build.log")).content().contains("-Dspirula.selected -am -pl mon ");
+        assertThat(checkout.resolve("mon/target/selected")).exists();
+        assertThat(checkout.resolve("common/core/target/selected")).exists();
+        assertThat(checkout.resolve("osd/target/selected")).doesNotExist();
+    }
+
+    @Test
+    void theProgressShowsTheTrainingAlthoughMavenDownloadsForAnotherModule() throws IOException {
+        Path log = Files.writeString(temp.resolve("log"), """
+            Packaging: training the AOT caches: rados
+            [INFO] Downloaded from central: http://localhost/testcontainers.jar
+            """);
+        String script = "root=$0 log=$1; . \"$0/tools/src/build/toolchain.sh\"; maven_progress;"
+                + " echo 'Packaging: done' >> \"$log\"; maven_progress";
+        assertThat(shell.run("bash", "-c", script, checkout.toString(), log.toString())
+                        .out())
+                .isEqualTo("training the AOT caches: rados\ndownloading testcontainers\n");
     }
 
     @Test
@@ -234,7 +279,7 @@ class ToolchainTest {
         assertThat(refusal("release")).contains("the build failed: no license");
         assertThat(output).doesNotExist();
 
-        environment.put("BUILD", build + "; echo 'AOT caches: these training runs failed'");
+        environment.put("BUILD", build + "; echo '[ERROR] the training has failed'; exit 1");
         assertThat(refusal("release")).contains("training");
         assertThat(output).doesNotExist();
     }
@@ -244,15 +289,18 @@ class ToolchainTest {
         environment.put("REPORTS", checkout + "/osd/target/surefire-reports");
         environment.put(
                 "BUILD",
-                "mkdir -p \"$REPORTS\"; echo \"$REPORT\" > \"$REPORTS/TEST-" + name + ".xml\"; exit " + exitCode);
+                "case $* in *-DskipTests*) exit ;; esac; "
+                        + "mkdir -p \"$REPORTS\"; echo \"$REPORT\" > \"$REPORTS/TEST-" + name + ".xml\"; exit "
+                        + exitCode);
     }
 
-    private Shell.Result run(String script) {
-        return shell.run(checkout.resolve(script).toString());
+    private Shell.Result run(String script, String... arguments) {
+        return shell.run(Stream.concat(Stream.of(checkout + "/" + script), Stream.of(arguments))
+                .toList());
     }
 
-    private String refusal(String script) {
-        Shell.Result result = run(script);
+    private String refusal(String script, String... arguments) {
+        Shell.Result result = run(script, arguments);
         assertThat(result.code()).as(result.toString()).isEqualTo(1);
         assertThat(result.err()).hasLineCount(1);
         return result.err();

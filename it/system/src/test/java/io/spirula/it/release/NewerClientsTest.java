@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.it.tier.UpstreamRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs each kind of client of Ceph 18 or newer briefly on Spirula. {@code it/system/release-tests} runs more. */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.CEPH_18)
 class NewerClientsTest {
     private static final String PYTHON = "/usr/bin/python3";
     private static final String SCRIPTS = "src/test/resources/interop/";

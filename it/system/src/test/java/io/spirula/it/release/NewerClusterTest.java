@@ -15,7 +15,9 @@ import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.it.tier.UpstreamRelease;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -28,10 +30,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests Spirula's client, programs and gateway on a cluster of Ceph 18 or newer, with the settings that it has. */
-@SystemTier
+@SystemTest
+@Tag(Tier.Nightly.CEPH_18)
 class NewerClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Bytes OBJECT = Bytes.of("object");
@@ -185,7 +189,7 @@ class NewerClusterTest {
 
     @Test
     void theGatewayCreatesItsPoolsAndServesAnObject() throws Exception {
-        UpstreamCeph.require(List.of("/usr/bin/curl"), "curl");
+        Prerequisites.installed("curl", "/usr/bin/curl");
         ceph("config set global mon_max_pg_per_osd 1000");
         String admin = VstartCluster.BIN.resolve("radosgw-admin").toString();
         cluster.shell()

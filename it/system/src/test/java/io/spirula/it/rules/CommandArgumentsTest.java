@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.IgnoredCommandArguments;
+import io.spirula.it.support.Tier;
 import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mon.daemon.MonDaemon;
 import java.io.IOException;
@@ -30,12 +31,14 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that no command ignores an argument silently. Finds each command's handler in the bytecode, follows the call
  * through the methods that receive it, and looks for the names of the arguments among their constants.
  */
+@Tag(Tier.CI)
 class CommandArgumentsTest {
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
     private static final String CALL = "command/CommandInvocation;";

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import io.spirula.it.support.Tier;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -20,9 +21,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the rules of {@link ArchitectureTest} can fail: each finds all offenses in a class, and nothing else. */
+@Tag(Tier.CI)
 class ForbiddenConditionsTest {
     private static final JavaClasses OFFENDER = new ClassFileImporter().importClasses(Offender.class);
 

@@ -2,9 +2,10 @@ package io.spirula.it.rules;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.spirula.it.interop.Shell;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Loads the Python code of the long runs and the benchmarks, so that a broken import fails the build. */
+@Tag(Tier.CI)
 class PythonScriptsTest {
     private static final Path IT = Path.of("..").toAbsolutePath().normalize();
 
@@ -32,7 +35,7 @@ class PythonScriptsTest {
 
     @BeforeEach
     void needsPython() {
-        assumeTrue(Files.isExecutable(Path.of(PYTHON)), PYTHON + " is not installed");
+        Prerequisites.installed("python3", PYTHON);
     }
 
     static List<String> scripts() throws IOException {
@@ -72,7 +75,9 @@ class PythonScriptsTest {
         Shell.Result result =
                 shell.run(Stream.concat(Stream.of(PYTHON), Stream.of(arguments)).toList());
         Matcher missing = MISSING_PACKAGE.matcher(result.err());
-        assumeTrue(!missing.find(), () -> "the Python package " + missing.group(1) + " is not installed");
+        if (missing.find()) {
+            Prerequisites.check(false, "a Python module is missing: apt-get install python3-" + missing.group(1));
+        }
         return result.ok().out();
     }
 

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The release that {@code -Psystem} builds before the system tests, with the same code as {@code ./release}. */
+/** The release that {@code ./run-tests} builds for the tests that need it, with the same code as {@code ./release}. */
 public final class ReleaseDirectory {
     public static final Path PATH =
             Path.of("../../target/release").toAbsolutePath().normalize();
@@ -23,7 +23,7 @@ public final class ReleaseDirectory {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(PATH, glob)) {
             files.forEach(found::add);
         } catch (IOException e) {
-            throw new UncheckedIOException("no release: build it with -Psystem or ./release", e);
+            throw new UncheckedIOException("no release: start this test with ./run-tests", e);
         }
         assertThat(found).as(glob).hasSize(1);
         return found.getFirst();

@@ -1,6 +1,5 @@
 package io.spirula.it.tier;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -26,14 +25,6 @@ public record UpstreamRelease(@Nullable Path root) {
     private static UpstreamRelease in(@Nullable String root) {
         return new UpstreamRelease(
                 root == null || root.isEmpty() ? null : Path.of(root).toAbsolutePath());
-    }
-
-    /** Returns the files that are missing if the release is neither installed nor being installed. */
-    public List<String> files() {
-        if (root == null) {
-            return List.of("/usr/bin/ceph");
-        }
-        return List.of(Files.exists(root) ? root.toString() : root + ".lock");
     }
 
     /** Returns a command line that uses this release. Those of other programs are not changed. */

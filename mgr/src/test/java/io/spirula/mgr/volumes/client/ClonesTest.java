@@ -31,6 +31,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
@@ -64,6 +65,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -71,6 +73,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Copies subvolume clones and removes subvolumes step by step in an in-process cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tier.CI)
 class ClonesTest {
     private static final int MIB = 1 << 20;
     private static final int SLICES_MAX = 100;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.PoolUsage;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -157,6 +159,7 @@ class AgingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {5000, 40_960, 65_536, 200_000})
+    @Tag(Tier.CI)
     void overwritesOfAnySizeLeaveNoPieceBelow64KiB(int length) {
         fill();
 

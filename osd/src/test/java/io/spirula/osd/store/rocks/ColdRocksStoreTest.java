@@ -2,6 +2,7 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -20,9 +21,11 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the contract test on a store with hardly any cache, whose reads never wait for the disk. */
+@Tag(Tier.CI)
 class ColdRocksStoreTest extends ObjectStoreContract {
     private static final StoreOptions NO_CACHE = new StoreOptions(8 << 20, 1, 64 << 20, 1, 1 << 30);
 

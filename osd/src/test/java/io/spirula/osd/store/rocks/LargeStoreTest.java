@@ -2,12 +2,15 @@ package io.spirula.osd.store.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated // It counts the heap and the reads of the whole process.
+@Tag(Tier.Nightly.LIMITS)
 class LargeStoreTest {
     @Test
     void neitherAStartNorALookUpReadsMuchOfAStoreWhoseObjectsAreAllCloned(@TempDir Path directory) {

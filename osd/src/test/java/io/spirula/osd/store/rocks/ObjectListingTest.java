@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.ExtentStore;
@@ -23,10 +24,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the reactor does little work for the listing of a collection that once had many more objects. */
+@Tag(Tier.CI)
 class ObjectListingTest {
     private static final int OLD_OBJECTS = 60_000;
     private static final long SNAPSHOT = 7;

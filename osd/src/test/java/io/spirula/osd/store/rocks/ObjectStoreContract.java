@@ -12,6 +12,7 @@ import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -33,6 +34,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -832,6 +834,7 @@ public abstract class ObjectStoreContract {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
+    @Tag(Tier.CI)
     void randomTransactionsAndRestartsLeaveWhatTheModelHas(int seed) {
         Random random = new Random(seed);
         MemoryCollections model = new MemoryCollections();
@@ -879,6 +882,7 @@ public abstract class ObjectStoreContract {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @Tag(Tier.CI)
     void largeBatchesAndChangesWithinThemLeaveWhatTheModelHas(int seed) {
         Random random = new Random(seed);
         MemoryCollections model = new MemoryCollections();

@@ -14,6 +14,7 @@ import io.spirula.common.store.ProgressPrinter;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests damage to the database's files while a store is open. Damaged objects can be replaced, no read returns wrong
  * data, and a store that cannot go on reports it.
  */
+@Tag(Tier.CI)
 class RocksDamageTest {
     /** Options without caches, so that each read goes to the files. */
     private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 1, 64 << 20, 1, 1 << 30);

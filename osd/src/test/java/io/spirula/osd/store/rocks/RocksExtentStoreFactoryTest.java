@@ -8,6 +8,7 @@ import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -28,9 +29,11 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tier.CI)
 class RocksExtentStoreFactoryTest extends ObjectStoreContract {
     private static final StoreOptions SMALL = new StoreOptions(8 << 20, 8 << 20, 64 << 20, 3, 1 << 30);
 

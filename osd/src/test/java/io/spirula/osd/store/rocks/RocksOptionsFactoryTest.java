@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueBatch;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +98,7 @@ class RocksOptionsFactoryTest {
 
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag(Tier.CI)
     void writesDoNotWaitForCompactionsThatWaitForSpace(@TempDir Path directory) {
         RocksExtentStoreFactory.create(directory);
         try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.queue.InFlightCountingStore;
 import io.spirula.osd.queue.StoreInFlightBytes;
 import io.spirula.osd.store.CollectionId;
@@ -33,6 +34,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a store whose disk does not answer for a while. The reactor is not blocked, and work that needs no disk goes
  * on.
  */
+@Tag(Tier.CI)
 class SlowDiskTest {
     private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 1, 64 << 20, 3, 1 << 30);
     private static final Bytes A = Bytes.of("a");

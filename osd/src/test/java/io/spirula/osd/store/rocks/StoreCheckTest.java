@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.ProgressPrinter;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,6 +166,7 @@ class StoreCheckTest {
 
     @ParameterizedTest
     @EnumSource(names = {"OBJECTS", "EXTENTS"})
+    @Tag(Tier.CI)
     void theRemovalOfAnObjectWithADamagedRecordAsksForOneRebuild(ColumnFamily family) {
         assertThat(hasOrphanedSpaceBefore(new Transaction().add(PG, new ObjectChange.Remove(BAR))))
                 .isFalse();

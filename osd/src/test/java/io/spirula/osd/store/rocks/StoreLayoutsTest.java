@@ -16,6 +16,7 @@ import io.spirula.common.store.ProgressPrinter;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -37,12 +38,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the places of a store's parts, the refusals that protect other data, and the rescue of a damaged store. */
+@Tag(Tier.CI)
 class StoreLayoutsTest {
     private static final Bytes DATA = pattern(1, 300_000);
     private static final StoreOptions OPTIONS = new StoreOptions(4 << 20, 4 << 20, 8 << 20, 100, Long.MAX_VALUE);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.ProgressPrinter;
 import io.spirula.common.types.ObjectId;
+import io.spirula.it.support.Tier;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Damages a database whose files have several versions of most keys, and rebuilds it. What was readable before must be
  * readable afterwards, no older version may return, and every loss must be reported.
  */
+@Tag(Tier.CI)
 class StoreRebuildTest {
     private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 1 << 20, 4 << 20, 1, 1 << 30);
     private static final int COUNT = 120;

@@ -10,6 +10,7 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.store.repair.LogFileCorrection;
 import io.spirula.common.store.repair.SecondChecksums;
 import io.spirula.common.store.repair.TableFileScrub;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
@@ -52,6 +53,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +65,7 @@ import org.rocksdb.WriteBatch;
  * Damages copies of one store. The store's older SST file has a first version of each object, its newer one has the
  * second versions and the bucket's policy, and its log has the third version of the first object.
  */
+@Tag(Tier.CI)
 class DatabaseRepairTest {
     private static final NettyReactor REACTOR = NettyReactor.start("database-repair-test");
     private static final int OBJECTS = 120;

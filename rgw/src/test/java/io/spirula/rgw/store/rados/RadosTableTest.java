@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.StoreException;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,6 +56,7 @@ class RadosTableTest extends TableSimulation {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Tier.CI)
     void noChangeIsLostOrCountedTwice(long seed) {
         Random random = new Random(seed);
         Gateway lasting = new Gateway(new Random(random.nextLong()));

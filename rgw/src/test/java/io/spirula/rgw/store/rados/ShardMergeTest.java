@@ -3,12 +3,14 @@ package io.spirula.rgw.store.rados;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,6 +88,7 @@ class ShardMergeTest extends TableSimulation {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Tier.CI)
     void changesBetweenTwoAttemptsAreNotLost(long seed) {
         Random random = new Random(seed);
         RadosStoreSettings settings = SETTINGS.withShardBytes(1 << 30);

@@ -3,16 +3,19 @@ package io.spirula.rgw.store.rados;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures how long changes wait while a shard is split, in virtual time. */
+@Tag(Tier.CI)
 class ShardSplitWaitTest extends TableSimulation {
     /** Creates rows one after the other until a condition holds, and returns the longest time that one has taken. */
     private long longestWait(Gateway gateway, BooleanSupplier isOver) {

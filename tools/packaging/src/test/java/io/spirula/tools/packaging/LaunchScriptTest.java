@@ -3,6 +3,7 @@ package io.spirula.tools.packaging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -22,6 +23,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +190,7 @@ class LaunchScriptTest {
 
     /** Replaces a jar and checks that its new classes run. Uses this JVM and a real AOT cache. */
     @Test
+    @Tag(Tier.Nightly.LAUNCHERS)
     void aReplacedJarRunsItsNewClasses() throws Exception {
         Files.writeString(home.resolve("lib/classpath"), "main.jar\n");
         Files.writeString(home.resolve("lib/jdk"), System.getProperty("java.home") + "\n");
@@ -206,6 +209,7 @@ class LaunchScriptTest {
     }
 
     @Test
+    @Tag(Tier.Nightly.LAUNCHERS)
     void aCollectorInTheEnvironmentDoesNotStopTheJvm() throws Exception {
         Files.writeString(home.resolve("lib/classpath"), "main.jar\n");
         Files.writeString(home.resolve("lib/jdk"), System.getProperty("java.home") + "\n");
@@ -245,6 +249,7 @@ class LaunchScriptTest {
         "ceph-mon, 3g, 2048",
         "ceph-mds, 4g, 2048"
     })
+    @Tag(Tier.Nightly.LAUNCHERS)
     void aDaemonsHeapFitsIntoItsMemoryLimit(String daemon, String limit, long heapMib) throws Exception {
         List<String> java =
                 new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-XX:MaxRAM=" + limit));

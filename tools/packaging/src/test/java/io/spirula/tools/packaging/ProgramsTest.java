@@ -2,11 +2,13 @@ package io.spirula.tools.packaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +25,7 @@ class ProgramsTest {
 
     @ParameterizedTest
     @MethodSource("programs")
+    @Tag(Tier.Nightly.LAUNCHERS)
     void everyProgramHasHelpAndTheVersionOfThePomAndCompletesOptions(Distribution.LauncherScript program)
             throws Exception {
         String version = Files.readString(Path.of("pom.xml")).split("</?version>")[1];
@@ -54,7 +57,9 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void zshPassesTheUnquotedWords() throws Exception {
+        Prerequisites.installed("zsh", "/bin/zsh");
         assertThat(shell("zsh", """
     compset() {}; compadd() { print -r -- ${(Pj:,:)2} }
     words=("'./my rados'" -c '~/a\\ b' '') CURRENT=4 PREFIX=
@@ -64,7 +69,6 @@ class ProgramsTest {
 
     /** Runs a completion script with a program that prints its argument. */
     private String shell(String name, String script) throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/bin", name)), name + " is not installed");
         Path program = Files.writeString(directory.resolve("my rados"), "#!/bin/sh\necho \"$1\"end\n");
         assertThat(program.toFile().setExecutable(true)).isTrue();
         Path template = Path.of("src/main/dist/completion/complete." + name).toAbsolutePath();

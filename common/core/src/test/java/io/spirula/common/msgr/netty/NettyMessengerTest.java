@@ -24,6 +24,7 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -34,10 +35,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests two messengers over real sockets. */
+@Tag(Tier.CI)
 class NettyMessengerTest {
     private static final int DEADLINE_SECONDS = 60;
 

@@ -2,10 +2,12 @@ package io.spirula.common.auth.caps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +139,7 @@ class ExtendedRegexTest {
     /** A backtracking engine would need exponential time or overflow its stack with these expressions. */
     @Test
     @Timeout(120)
+    @Tag(Tier.CI)
     void aLongTextCostsLittleWhateverTheExpression() {
         Random random = new Random(9);
         for (int i = 0; i < 100; i++) {

@@ -3,25 +3,28 @@ package io.spirula.it.interop.cephfs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the results of unusual paths and attribute values with those that the same libcephfs gets from Ceph 20. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class FileSystemErrnoTest {
     private static final Path RESOURCES = Path.of("src/test/resources/interop");
 
     @Test
     void eachCaseHasTheRecordedResultOrAReasonToDiffer() throws IOException {
-        UpstreamCeph.require(List.of("/usr/lib/python3/dist-packages/ceph_volume_client.py"), "python3-cephfs");
+        Prerequisites.installed("python3-cephfs", "/usr/lib/python3/dist-packages/ceph_volume_client.py");
         List<String> ours;
         try (VstartCluster cluster = VstartCluster.start("--osds", "1", "--mds", "1", "--objectstore", "memory")) {
             Shell shell = cluster.shell();

@@ -3,19 +3,22 @@ package io.spirula.it.interop.cephfs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs Ceph's client on subvolumes through a failover, with Spirula's metadata servers and with Ceph's. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class SubvolumesTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
 
@@ -28,9 +31,8 @@ class SubvolumesTest {
 
     @BeforeEach
     void requireUpstream() {
-        UpstreamCeph.require(
-                List.of("/usr/bin/ceph-mds", "/usr/lib/python3/dist-packages/ceph_volume_client.py"),
-                "ceph-mds python3-cephfs");
+        Prerequisites.installed(
+                "ceph-mds python3-cephfs", "/usr/bin/ceph-mds", "/usr/lib/python3/dist-packages/ceph_volume_client.py");
     }
 
     @Test

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,11 +14,13 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Works with block device images through upstream programs, and calls each method of the object class {@code rbd}. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class RbdClassTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/interop");
 

@@ -8,7 +8,9 @@ import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Prerequisites;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the features of rbd through upstream programs, and compares the data. The OSD has its real store. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class RbdFeaturesTest {
     private static final int MIB = 1 << 20;
     private static final int OBJECT = 256 << 10;
@@ -305,7 +309,7 @@ class RbdFeaturesTest {
 
     @Test
     void fioVerifiesItsRandomWrites() throws IOException {
-        UpstreamCeph.require(List.of("/usr/bin/fio"), "fio");
+        Prerequisites.installed("fio", "/usr/bin/fio");
         run("rbd create --size 8M --object-size 256K exercised");
         String job = "fio --name=job --ioengine=rbd --pool=rbd --rbdname=exercised --rw=randwrite --bsrange=4k-64k"
                 + " --iodepth=16 --verify=crc32c --verify_state_save=0 --output-format=json --output=";
@@ -364,8 +368,7 @@ class RbdFeaturesTest {
     }
 
     private static void requireQemu() {
-        UpstreamCeph.require(
-                List.of("/usr/bin/qemu-img", "/usr/share/doc/qemu-block-extra"), "qemu-utils qemu-block-extra");
+        Prerequisites.installed("qemu-utils qemu-block-extra", "/usr/bin/qemu-img", "/usr/share/doc/qemu-block-extra");
     }
 
     /** The contents of an image's snapshot {@code old}, and of the image itself. */

@@ -7,7 +7,8 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.it.interop.OurCeph;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.UpstreamCeph;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import io.spirula.it.tier.UpstreamRelease;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
@@ -19,11 +20,13 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests random operations on images through upstream librbd: writes, snapshots, clones, copies and diffs. */
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class RbdImagesTest {
     private static final int SEEDS = 3;
     private static final int STEPS = 80;
@@ -85,7 +88,7 @@ class RbdImagesTest {
                 assertThat(ceph(conf, "rbd", "take-over", "fought-for")).startsWith("16: Error EBUSY");
                 assertThat(ceph(conf, "rbd", "who", "rbd/fought-for"))
                         .matches("0: client\\.\\d+ at \\S+ \\(it answers\\) holds rbd/fought-for");
-                new ProcessBuilder("kill", "-STOP", String.valueOf(writer.pid()))
+                new ProcessBuilder("sh", "-c", "kill -STOP " + writer.pid())
                         .start()
                         .waitFor();
                 assertThat(ceph(conf, "rbd", "who", "fought-for"))
@@ -94,7 +97,7 @@ class RbdImagesTest {
                         .matches("0: client\\.\\d+ at \\S+ is blocked, and does not hold fought-for any more\\n"
                                 + "when it has been restarted: ceph osd blocklist rm \\S+");
                 assertThat(ceph(conf, "osd", "blocklist", "ls")).containsPattern(" 20[7-9]\\d-");
-                new ProcessBuilder("kill", "-CONT", String.valueOf(writer.pid()))
+                new ProcessBuilder("sh", "-c", "kill -CONT " + writer.pid())
                         .start()
                         .waitFor();
                 assertThat(said.readLine()).isEqualTo("ESHUTDOWN");

@@ -2,7 +2,8 @@ package io.spirula.it.interop.rbd;
 
 import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -17,7 +19,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  * Tests the manager's tasks that remove images, on images that upstream librbd has made. The steps are in rbd_tasks.py.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SystemTier
+@SystemTest
+@Tag(Tier.CI)
 class RbdTasksTest {
     private static @Nullable VstartCluster cluster;
 

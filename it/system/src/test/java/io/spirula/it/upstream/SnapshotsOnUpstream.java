@@ -1,4 +1,4 @@
-package io.spirula.it.interop;
+package io.spirula.it.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,48 +9,44 @@ import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.pg.ListSnapsResponse.Clone;
 import io.spirula.common.pg.ListSnapsResponse.Extent;
 import io.spirula.common.types.ObjectId;
-import io.spirula.it.tier.SystemTier;
+import io.spirula.it.interop.Shell;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.tools.rados.RadosCommand;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests snapshots with Spirula's client and its command {@code rados}, on an upstream cluster. */
-@SystemTier
-class SnapshotsTest {
+abstract class SnapshotsOnUpstream {
     private static final Bytes OBJECT = Bytes.of("object");
 
-    private static UpstreamCluster upstream;
-    private static Rados rados;
+    private Rados rados;
+    private final UpstreamCluster upstream;
 
-    @BeforeAll
-    static void start() throws IOException {
-        UpstreamCeph.require();
-        upstream = UpstreamCluster.start();
+    protected SnapshotsOnUpstream(UpstreamCluster upstream) {
+        this.upstream = upstream;
+    }
+
+    @BeforeEach
+    void connect() {
         rados = Rados.builder().conf(upstream.conf()).connect();
     }
 
-    @AfterAll
-    static void stop() {
-        if (rados != null) {
-            rados.close();
-        }
-        if (upstream != null) {
-            upstream.close();
-        }
+    @AfterEach
+    void disconnect() {
+        rados.close();
     }
 
-    private static IoCtx newPool(String name) {
+    private IoCtx newPool(String name) {
         rados.createPool(name);
         return rados.ioCtx(name);
     }
@@ -136,7 +132,7 @@ class SnapshotsTest {
         }
     }
 
-    private static String ours(String... arguments) {
+    private String ours(String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream printed = new PrintStream(out, true, StandardCharsets.UTF_8);
         String[] all = Stream.concat(
@@ -146,7 +142,7 @@ class SnapshotsTest {
         return out.toString(StandardCharsets.UTF_8) + "exit " + code;
     }
 
-    private static String theirs(String... arguments) {
+    private String theirs(String... arguments) {
         List<String> all = Stream.concat(Stream.of("/usr/bin/rados", "-p", "commands"), Stream.of(arguments))
                 .toList();
         Shell.Result result = upstream.shell().run(all);

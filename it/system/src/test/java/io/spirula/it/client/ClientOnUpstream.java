@@ -4,42 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.UpstreamCluster;
-import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.librados.striper.UploadStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the client's tests on upstream Ceph. */
-@SystemTier
-class ClientOnUpstreamTest extends AdminContract {
-    private @Nullable UpstreamCluster cluster;
+public abstract class ClientOnUpstream extends AdminContract {
+    private final UpstreamCluster cluster;
+
+    protected ClientOnUpstream(UpstreamCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Override
-    RadosBuilder startCluster() throws IOException {
-        UpstreamCeph.require();
-        cluster = UpstreamCluster.start(3, "paxos propose interval = 0.05");
+    RadosBuilder startCluster() {
         return Rados.builder().isolated().conf(cluster.conf());
     }
 
     @Override
-    void stopCluster() {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
+    void stopCluster() {}
 
     private Shell.Result striper(String verb, Path file) {
-        return Objects.requireNonNull(cluster)
-                .shell()
+        return cluster.shell()
                 .run("rados", "-p", POOL, "-N", io.namespace().utf8(), "--striper", verb, "film", file.toString());
     }
 
