@@ -1,4 +1,4 @@
-# Runs .ci/run, which needs root on Debian 12, a Docker engine of its own, loop devices and namespaces.
+# Runs .ci/run, which needs root on Debian 12, micromamba, a Docker engine of its own, loop devices and namespaces.
 name: CI
 
 on:
@@ -6,32 +6,26 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      all:
+        description: Runs all three tiers.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  # Shows that the README's command needs no root.
+  quick:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    container:
-      image: debian:12
-      # The runner's /dev shows loop devices and partitions that appear later. --init reaps the daemons of tests.
-      options: --privileged --init --shm-size 2g --volume /dev:/dev
-      volumes:
-        # Docker's storage in /tmp cannot be an overlay file system on the container's own overlay.
-        - /mnt/spirula-tmp:/tmp
+    timeout-minutes: 30
     steps:
-      - name: Prepare the container
-        run: |
-          chmod 1777 /tmp
-          apt-get update -q
-          apt-get install -q -y --no-install-recommends ca-certificates curl git procps systemd udev zstd
-          git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -40,8 +34,48 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: .ci/run
-        timeout-minutes: 110 # Leaves time to upload the reports of a run that hangs.
+      - run: ./run-tests
+
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    container:
+      image: debian:12
+      # The runner's /dev shows loop devices and partitions that appear later. --init reaps the daemons of tests.
+      options: --privileged --cgroupns host --init --shm-size 2g --volume /dev:/dev
+      volumes:
+        # Docker's storage in /tmp cannot be an overlay file system on the container's own overlay.
+        - /mnt/spirula-tmp:/tmp
+    steps:
+      - name: Prepare the container
+        run: |
+          chmod 1777 /tmp
+          apt-get update -q
+          apt-get install -q -y --no-install-recommends bzip2 ca-certificates curl git procps systemd udev zstd
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          # setup-java caches the directory in HOME, but Java uses that in root's home directory.
+          mkdir -p ~/.m2
+          ln -s ~/.m2 /root/.m2
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # .ci/slice reads the history.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          generate-run-shell: false
+          post-cleanup: none
+      - run: .ci/run ${{ inputs.all && '--all' || '' }}
+        env:
+          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          # The runner mounts the socket of its own engine, whose published ports this container cannot reach.
+          DOCKER_HOST: unix:///nonexistent
+        timeout-minutes: 140 # Leaves time to upload the reports of a run that hangs.
       - name: Keep the test reports
         if: always()
         uses: actions/upload-artifact@v4
@@ -53,4 +87,3 @@ jobs:
             .toolchain/*.log
             */target/surefire-reports/
             */*/target/surefire-reports/
-            it/system/target/*.log

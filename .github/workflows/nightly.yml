@@ -1,6 +1,6 @@
-# Runs each simulator with seeds that no earlier night has used, and checks that the simulators find the planted bugs.
-# A failed seed prints the command that replays it.
-name: Nightly simulations
+# Runs all tiers of the tests, runs each simulator with seeds that no earlier night has used, and checks that the
+# simulators find the planted bugs. A failed seed prints the command that replays it.
+name: Nightly
 
 on:
   schedule:
@@ -15,6 +15,11 @@ defaults:
     shell: bash # This also sets pipefail.
 
 jobs:
+  all-tests:
+    uses: ./.github/workflows/ci.yml
+    with:
+      all: true
+
   seeds:
     name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
