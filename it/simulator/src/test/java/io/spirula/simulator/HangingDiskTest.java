@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.PgId;
+import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.IoCtx;
@@ -14,9 +15,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests an OSD whose process runs, but whose disk does not answer. */
+@Tag(Tier.CI)
 class HangingDiskTest {
     /** osd_op_thread_timeout, osd_heartbeat_grace, and the time for heartbeats, checks and messages. */
     private static final Duration UNTIL_DOWN = Duration.ofSeconds(15 + 20 + 10);

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulates quorums of monitors with faults of all kinds. Runs fixed seeds and a few new ones; {@link SimulateMonitors}
  * runs thousands.
  */
+@Tag(Tier.CI)
 class MonitorSimulationTest {
     private static final int FIXED_SEEDS = 24;
     private static final int NEW_SEEDS = 4;
@@ -25,14 +26,12 @@ class MonitorSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag(Tier.CI)
     void threeMonitorsKeepAcknowledgedWrites(long seed) {
         run(seed, MonitorWorkload.Settings.DEFAULT);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag(Tier.CI)
     void fiveMonitorsKeepAcknowledgedWrites(long seed) {
         run(seed, new MonitorWorkload.Settings(5, 3, 8));
     }
@@ -40,7 +39,6 @@ class MonitorSimulationTest {
     /** Two monitors won the same epoch, because one message was wrongly counted as a vote. */
     @ParameterizedTest
     @ValueSource(longs = {20572, 20713})
-    @Tag(Tier.CI)
     void noEpochHasTwoLeaders(long seed) {
         run(seed, new MonitorWorkload.Settings(5, 4, 20));
     }
@@ -50,7 +48,6 @@ class MonitorSimulationTest {
      * low scores of its own links have to decay first.
      */
     @Test
-    @Tag(Tier.CI)
     void aMonitorWithMoreLinksMayBecomeTheLeaderLate() {
         run(50367, new MonitorWorkload.Settings(5, 4, 20));
     }
@@ -60,7 +57,6 @@ class MonitorSimulationTest {
      * but was empty.
      */
     @Test
-    @Tag(Tier.CI)
     void aMonitorThatCopiesAStoreDoesNotProvideOne() {
         run(51223, new MonitorWorkload.Settings(5, 4, 20));
     }

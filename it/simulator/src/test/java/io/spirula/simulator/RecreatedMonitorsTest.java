@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a cluster of which a majority of the monitors get new stores, and so start an empty cluster with its fsid. */
+@Tag(Tier.CI)
 class RecreatedMonitorsTest extends ClusterScenario {
     private static final String KEYS = "mon_config_key";
     private static final Duration LONG = Duration.ofSeconds(90);
@@ -65,7 +66,6 @@ class RecreatedMonitorsTest extends ClusterScenario {
 
     @ParameterizedTest
     @CsvSource({"0, false", "40, false", "40, true"})
-    @Tag(Tier.CI)
     void theLastRealStoreIsKeptAndSpreadsOnceTheOthersAreEmptyAgain(int changes, boolean isSyncForced) {
         startEmptyCluster();
         for (int i = 0; i < changes; i++) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that one key gets only its share of a metadata server with a tiny heap. */
+@Tag(Tier.CI)
 class KeyLimitsTest {
     private static final String CAPS = "allow rwps";
     private static final String LARGE = "v".repeat(61_000);
@@ -96,7 +97,6 @@ class KeyLimitsTest {
     }
 
     @Test
-    @Tag(Tier.CI)
     void aKeyLeavesSnapshotsToOthers() {
         assertThat(firstError(520, i -> snapshot(tenant, "d" + i / 100, i))).isEqualTo(Errno.EMLINK);
         target(snapshot(fs.client("allow rws"), "other", 0));

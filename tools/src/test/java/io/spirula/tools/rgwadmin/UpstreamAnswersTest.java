@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -42,6 +43,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -326,6 +328,7 @@ class UpstreamAnswersTest {
      * The recordings lack the lines of upstream Ceph's log, and its warnings about zones that are not committed yet.
      */
     @Test
+    @Tag(Tier.CI)
     void commandsForRealmsAndPoliciesAnswerAsUpstream() throws IOException {
         replay("realm.txt", UpstreamAnswersTest::withoutIds);
         addWest();

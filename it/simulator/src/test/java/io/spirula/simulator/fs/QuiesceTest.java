@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quiesces {@code g/sub/data} in the simulator. {@code g/sub} is a subvolume, and there are two ranks. */
+@Tag(Tier.CI)
 class QuiesceTest {
     private static final String DATA = "g/sub/data";
     private static final RequestArgs MAKE = new RequestArgs.MknodMkdir(0, 0);
@@ -250,7 +251,6 @@ class QuiesceTest {
     }
 
     @Test
-    @Tag(Tier.CI)
     void nothingChangesBeforeASuccessfulReleaseThroughFaults() {
         assertThat(List.of(1, 2, 3, 4).stream()
                         .mapToInt(FileSystemRun::withQuiesce)

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Arranges orders of events, and misbehaviour of clients, that the random runs do not reach. */
+@Tag(Tier.CI)
 class RareEventsTest {
     private static final RequestArgs READ = new RequestArgs.Open(RequestArgs.Open.READ_ONLY, 0, FileLayout.NONE, 0);
     private static final RequestArgs WRITE = new RequestArgs.Open(RequestArgs.Open.READ_WRITE, 0, FileLayout.NONE, 0);
@@ -478,7 +479,6 @@ class RareEventsTest {
     }
 
     @Test
-    @Tag(Tier.CI)
     void aVeryDeepTreeIsReadAfterAFailover() {
         long deepest = mkdir(client, "0").ino();
         for (int i = 1; i < 4000; i++) {

@@ -26,6 +26,7 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
+import io.spirula.it.support.Tier;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.MdsSession;
 import java.lang.reflect.Proxy;
@@ -34,9 +35,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks what the sessions of one key can make a metadata server keep and do. */
+@Tag(Tier.CI)
 class SessionLimitsTest {
     private static final String CAPS = "allow rws";
 

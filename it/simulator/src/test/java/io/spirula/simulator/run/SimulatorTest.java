@@ -29,13 +29,13 @@ class SimulatorTest {
     private static final int SEARCHED_SEEDS = 80;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @ValueSource(longs = {1, 2})
     void acknowledgedWritesSurviveEveryNemesis(long seed) {
         assertThat(run(seed, RunSettings.DEFAULT).operations()).isPositive();
     }
 
     static LongStream furtherSeeds() {
-        return LongStream.concat(LongStream.rangeClosed(5, FIXED_SEEDS), Seeds.ofCommit(NEW_SEEDS));
+        return LongStream.concat(LongStream.rangeClosed(3, FIXED_SEEDS), Seeds.ofCommit(NEW_SEEDS));
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.it.support.Tier;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -24,9 +25,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that steady work, limits and changes of the configuration leave no change behind. */
+@Tag(Tier.CI)
 class SyncProgressTest {
     private final Simulation simulation = new Simulation(1);
     private final SimRealm realm = new SimRealm(simulation, 2, 1, false);

@@ -3,6 +3,7 @@ package io.spirula.it.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.it.support.Tier;
 import io.spirula.testing.S3Endpoint;
 import io.spirula.testing.S3Gateway;
 import java.io.ByteArrayInputStream;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -28,6 +30,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /** Uses the gateway with the AWS SDK for Java and its default settings. */
 @S3Gateway
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Tier.CI)
 class AwsSdkTest {
     private static final int PART = 5 << 20;
 

@@ -49,8 +49,8 @@ class KernelClientsTest {
                     .ok();
 
             Shell.Result guest = shell.run(
-                    List.of("./kernel-guest", "--timeout", "1140", cluster.conf().toString(), SCRIPT, CEPH),
-                    Duration.ofMinutes(20));
+                    List.of("./kernel-guest", "--timeout", "960", cluster.conf().toString(), SCRIPT, CEPH),
+                    Duration.ofMinutes(17));
 
             assertThat(guest.ok().out()).endsWith("passed\n");
             String image = shell.run("rbd", "export", "--no-progress", "images/disk", "-")

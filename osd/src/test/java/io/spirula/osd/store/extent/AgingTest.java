@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the space and the disk operations that a disk image costs after many small overwrites. */
+@Tag(Tier.CI)
 class AgingTest {
     private static final int BLOCK = 4096;
     private static final int OBJECT = 4 << 20;
@@ -159,7 +160,6 @@ class AgingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {5000, 40_960, 65_536, 200_000})
-    @Tag(Tier.CI)
     void overwritesOfAnySizeLeaveNoPieceBelow64KiB(int length) {
         fill();
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tier.CI)
 class RocksOptionsFactoryTest {
     /** Otherwise each look-up reads the whole index, which made a bucket with millions of keys ten times slower. */
     @Test
@@ -98,7 +99,6 @@ class RocksOptionsFactoryTest {
 
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    @Tag(Tier.CI)
     void writesDoNotWaitForCompactionsThatWaitForSpace(@TempDir Path directory) {
         RocksExtentStoreFactory.create(directory);
         try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {
