@@ -20,7 +20,8 @@ import org.xml.sax.helpers.DefaultHandler;
 /**
  * Prints the summary of {@code ./run-tests} from Surefire's reports: where the time went, and the results. The
  * arguments are the command that repeats a test, the requested classes with spaces between them, the checkout, and the
- * modules' directories. The exit code is 1 if a test has failed or none has run.
+ * modules' directories. Each line of the standard input is a further failure. The exit code is 1 if there is a failure,
+ * or if no test has run.
  */
 final class TestSummary extends DefaultHandler {
     private static final int FAILURES_SHOWN = 20;
@@ -54,6 +55,7 @@ final class TestSummary extends DefaultHandler {
             summary.read(module, Path.of(directory, "target/surefire-reports"));
             summary.read("system tests", Path.of(directory, "target/surefire-reports/system"));
         }
+        new String(System.in.readAllBytes()).lines().forEach(summary.failures::add);
         summary.requireResults(args[1]);
         summary.print(args[0]);
         System.exit(summary.failures.isEmpty() ? 0 : 1);

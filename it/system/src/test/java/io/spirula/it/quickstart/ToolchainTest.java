@@ -235,6 +235,17 @@ class ToolchainTest {
     }
 
     @Test
+    void aCrashedJvmCountsAsAFailure() {
+        environment.put("BUILD", """
+            case $* in *-DskipTests*) exit ;; esac
+            echo '[INFO] BUILD FAILURE'
+            echo '[ERROR] Failed to execute goal surefire:test (default-test) on project spirula-osd: '
+            exit 1
+            """);
+        assertThat(run("run-tests").out()).contains("Failed:   1\n  spirula-osd has aborted its step default-test");
+    }
+
+    @Test
     void theSummaryShowsWhereTheTimeWent() {
         report("A", "<testsuite name='ATest' time='2.2'/><testsuite name='BTest' time='61'/>", 0);
         assertThat(run("run-tests").out())
