@@ -100,7 +100,7 @@ public final class RadosCluster implements AutoCloseable {
             return this;
         }
 
-        /** Lets the cluster count as healthy although a check fails, such as {@code MGR_DOWN} without a manager. */
+        /** Ignores a failed check in the waits for health, such as {@code MGR_DOWN} without a manager. */
         public Builder ignoreHealthCheck(String code) {
             ignoredChecks.add(code);
             return this;
