@@ -1,5 +1,7 @@
 package io.spirula.mon.daemon;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.Messenger;
@@ -7,10 +9,15 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
+import java.util.HashMap;
+import java.util.Map;
 
 /** A messenger without a network. A test passes messages to its dispatcher. */
 public final class FakeMessenger implements Messenger {
     public Dispatcher dispatcher = (c, m) -> {};
+
+    /** The connections that {@link #connect} returns. */
+    public final Map<EntityAddrs, Connection> peers = new HashMap<>();
 
     /** The features that the daemon requires of its peers. */
     long requiredFeatures;
@@ -50,7 +57,7 @@ public final class FakeMessenger implements Messenger {
 
     @Override
     public Connection connect(EntityType peerType, EntityAddrs peer) {
-        throw new AssertionError("a monitor alone connects to nobody");
+        return requireNonNull(peers.get(peer), "the test expects no connection to this peer");
     }
 
     @Override

@@ -55,6 +55,12 @@ final class MdsSessions {
          */
         private long pushed;
 
+        /**
+         * True if the rank has imported a capability before its release arrived. The rank cannot revoke it until this
+         * client connects.
+         */
+        private boolean importedCaps;
+
         void send(Message message) {
             if (connection != null) {
                 connection.send(message);
@@ -156,7 +162,7 @@ final class MdsSessions {
         if (session.phase == SessionState.LOST) {
             session.phase = SessionState.NEW; // The daemon did not wait, so it does not know the session.
         }
-        if (session.phase == SessionState.NEW && hasRequests(rank)) {
+        if (session.phase == SessionState.NEW && (hasRequests(rank) || session.importedCaps)) {
             connect(session, holder, SessionState.OPENING, ClientSession.requestOpen(metadata));
         } else if (session.phase == SessionState.OPEN && closed != null) {
             session.phase = SessionState.CLOSING;
@@ -218,18 +224,26 @@ final class MdsSessions {
                     redirect(p, m.rank());
                 }
             }
-            case ClientCaps m -> {
-                var item = new ClientCapRelease.Item(
-                        m.cap().ino(), m.cap().id(), m.cap().seq());
-                session.send(new ClientCapRelease(List.of(item), 0));
-                pushed(session);
-            }
+            case ClientCaps m -> received(session, m);
             case ClientLease m -> {
                 session.send(new ClientLease(ClientLease.RELEASE, m.directory(), m.seq(), 0, m.name()));
                 pushed(session);
             }
             case ClientSnap _, ClientQuota _ -> pushed(session);
             default -> {} // Daemons also send their maps, which the monitors deliver, too.
+        }
+    }
+
+    private void received(RankSession session, ClientCaps m) {
+        ClientCaps.CapState cap = m.cap();
+        var item = new ClientCapRelease.Item(cap.ino(), cap.id(), m.move().migrateSeq(), cap.seq());
+        session.send(new ClientCapRelease(List.of(item), 0));
+        pushed(session);
+        if (m.op() == ClientCaps.EXPORT
+                && m.move().id() != 0
+                && map.in().contains(m.move().rank())) {
+            sessions.computeIfAbsent(m.move().rank(), rank -> new RankSession()).importedCaps = true;
+            advance();
         }
     }
 
@@ -295,8 +309,8 @@ final class MdsSessions {
         }
         List<ClientCapRelease.Item> caps = inodes.stream()
                 .filter(i -> i.cap().id() != 0)
-                .map(i ->
-                        new ClientCapRelease.Item(i.ino(), i.cap().id(), i.cap().seq()))
+                .map(i -> new ClientCapRelease.Item(
+                        i.ino(), i.cap().id(), i.cap().migrateSeq(), i.cap().seq()))
                 .toList();
         if (!caps.isEmpty()) {
             session.send(new ClientCapRelease(caps, 0));

@@ -73,8 +73,8 @@ public record ClientCaps(
      *
      * @param rank the other rank; -1 tells the kernel client that an export ends the capability instead of moving it
      * @param id the capability's id at the other rank; 0 tells libcephfs that an export ends the capability
-     * @param migrateSeq the migration sequence number; of a client's capabilities on an inode, the one with the highest
-     *     number is authoritative
+     * @param migrateSeq the migration sequence number of the sender's capability, which every cap message has; of a
+     *     client's capabilities on an inode, the one with the highest number is authoritative
      * @param snapTrace the {@link SnapRealm realms} of an imported inode
      */
     public record CapPeer(int rank, long id, int migrateSeq, Bytes snapTrace) {
@@ -84,10 +84,9 @@ public record ClientCaps(
             out.u64(id).u32(1).u32(migrateSeq).u32(rank).u8(0);
         }
 
-        private static CapPeer decodePeer(Decoder in, Bytes snapTrace) {
+        private static CapPeer decodePeer(Decoder in, int migrateSeq, Bytes snapTrace) {
             long id = in.u64();
-            int migrateSeq = in.skip(4).i32();
-            return new CapPeer(in.i32(), id, migrateSeq, snapTrace);
+            return new CapPeer(in.skip(8).i32(), id, migrateSeq, snapTrace);
         }
     }
 
@@ -172,14 +171,17 @@ public record ClientCaps(
     private static ClientCaps decode(Payload.PayloadDecoder in) {
         int op = in.i32();
         var cap = new CapState(in.u64(), in.u64(), in.u64(), in.i32(), in.i32(), in.i32(), in.i32(), in.i32());
-        long follows = in.skip(4).u64();
+        int migrateSeq = in.i32();
+        long follows = in.u64();
         int snapTraceBytes = in.i32();
         int uid = in.i32();
         int gid = in.i32();
         var owner = new ModeAndOwner(in.i32(), uid, gid);
         int links = in.i32();
         long xattrVersion = in.skip(4).u64();
-        CapPeer move = op == EXPORT ? CapPeer.decodePeer(new Decoder(in.raw(FILE_BYTES)), Bytes.EMPTY) : CapPeer.NONE;
+        CapPeer move = op == EXPORT
+                ? CapPeer.decodePeer(new Decoder(in.raw(FILE_BYTES)), migrateSeq, Bytes.EMPTY)
+                : new CapPeer(-1, 0, migrateSeq, Bytes.EMPTY);
         Decoder file = op == EXPORT ? new Decoder(Bytes.zeros(FILE_BYTES)) : in;
         long bytes = file.u64();
         long maxSize = file.u64();
@@ -192,7 +194,7 @@ public record ClientCaps(
         Bytes snapTrace = in.raw(snapTraceBytes);
         in.bytes();
         if (op == IMPORT) {
-            move = CapPeer.decodePeer(new Decoder(in.raw(PEER_BYTES)), snapTrace.compact());
+            move = CapPeer.decodePeer(new Decoder(in.raw(PEER_BYTES)), migrateSeq, snapTrace.compact());
         }
         InlineData inline = in.get(InlineData.CODEC);
         int barrier = in.i32();
