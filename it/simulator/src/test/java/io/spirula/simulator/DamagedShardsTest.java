@@ -111,6 +111,15 @@ class DamagedShardsTest extends ErasureScenario {
         awaitRepair();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aReadLeavesOutAShortShardAndHasItReplaced(int shard) {
+        create(2, 2, false);
+        changeStore(shard, new Transaction().add(collection(shard), new ObjectChange.Truncate(object(), 40)));
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(DATA);
+        awaitRepair();
+    }
+
     @Test
     void theOtherShardsShowThatThePrimarysIsStaleIfTheLogDoesNot() {
         keepShortLogs();
