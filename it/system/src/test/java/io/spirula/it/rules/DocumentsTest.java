@@ -3,6 +3,7 @@ package io.spirula.it.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.it.support.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the links, the index, the line lengths and the terms of the Markdown documents. */
@@ -68,6 +70,7 @@ class DocumentsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void everyPageThatASourceOrScriptNamesExists() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path file : files) {
@@ -95,6 +98,7 @@ class DocumentsTest {
     }
 
     @Test
+    @Tag(Tier.CI)
     void noDocumentReplacesATechnicalTermWithAnEverydayWord() throws IOException {
         List<Line> found = new ArrayList<>();
         for (Path document : documents) {
