@@ -162,6 +162,9 @@ final class TestSummary extends DefaultHandler {
         System.out.println("Passed:   " + passed);
         System.out.println("Failed:   " + failures.size());
         failures.stream().limit(FAILURES_SHOWN).forEach(failure -> System.out.println("  " + failure));
+        if (failures.size() > FAILURES_SHOWN) {
+            System.out.println("  and " + (failures.size() - FAILURES_SHOWN) + " more");
+        }
         if (!failedClasses.isEmpty()) {
             System.out.println("  repeat them with: " + command + " " + String.join(" ", failedClasses));
         }
