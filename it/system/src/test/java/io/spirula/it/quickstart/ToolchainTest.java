@@ -222,7 +222,9 @@ class ToolchainTest {
 
         program("a checkout/osd/src/test/java/a/ATest.java", "");
         shell.run(checkout + "/run-tests", "ATest#x").ok();
+        shell.run(checkout + "/run-tests", "ATest.java#x").ok();
         shell.run(checkout + "/run-tests", "ATest.x").ok();
+        shell.run(checkout + "/run-tests", "ATest.java#x").ok();
         assertThat(refusal("run-tests", "ATest", "Typo")).contains("there is no test class Typo");
         assertThat(run("run-tests", "ATest#x+typo").out())
                 .contains("there is no test ATest#typo")
