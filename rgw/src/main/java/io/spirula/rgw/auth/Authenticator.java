@@ -222,7 +222,7 @@ public final class Authenticator {
 
     /**
      * Returns the authenticated request with its body wrapped for decoding and verification. The value of
-     * x-amz-content-sha256 decides whether the body is aws-chunked, checked against a hash, or unsigned.
+     * x-amz-content-sha256 decides whether the body has signed chunks, is checked against a hash, or is unsigned.
      */
     private static AuthenticatedRequest opened(
             Request request,
@@ -235,18 +235,23 @@ public final class Authenticator {
         Headers trailer = new Headers();
         ByteSource body = request.body();
         boolean namesAwsChunked = isAwsChunked(headers);
-        boolean chunked = hash.startsWith("STREAMING-")
-                || !headers.has(CONTENT_HASH) && headers.has(DECODED_LENGTH) && namesAwsChunked;
-        long length = length(headers, chunked ? DECODED_LENGTH : "content-length");
-        if (chunked) {
-            boolean signed = hash.equals(SIGNED_CHUNKS) || hash.equals(SIGNED_TRAILER);
-            boolean known = signed ? signatures != null : hash.equals(UNSIGNED) || hash.equals(UNSIGNED_TRAILER);
-            if (!known) {
-                throw badHash();
-            }
-            body = new AwsChunkedBody(body, signed ? signatures : null, headers, trailer, length);
-        } else if (!hash.equals(UNSIGNED)) {
+        long length = length(headers, "content-length");
+        long decodedLength = length(headers, DECODED_LENGTH);
+        boolean signed = hash.equals(SIGNED_CHUNKS) || hash.equals(SIGNED_TRAILER);
+        boolean streaming = signed ? signatures != null : hash.equals(UNSIGNED_TRAILER);
+        if (!streaming && !hash.equals(UNSIGNED)) {
             body = verified(body, hash);
+        }
+        // A remote signer replaces x-amz-content-sha256 without knowing that the client has framed the body.
+        if (streaming
+                || namesAwsChunked && (decodedLength < 0 ? headers.has("x-amz-trailer") : decodedLength != length)) {
+            length = decodedLength;
+            body = new AwsChunkedBody(body, signed ? signatures : null, headers, trailer, length);
+        } else if (decodedLength >= 0) {
+            body = VerifyingByteSource.ofSize(
+                    body,
+                    size -> {},
+                    size -> S3Error.INCOMPLETE_BODY.throwIf(size != decodedLength, AwsChunkedBody.WRONG_LENGTH));
         }
         Request decoded = request.withBody(body);
         return new AuthenticatedRequest(

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * chunk's signature has arrived, so that large chunks need no memory. The stream fails if the signature is wrong.
  */
 final class AwsChunkedBody extends AbstractByteSource {
+    static final String WRONG_LENGTH = "The body's length differs from x-amz-decoded-content-length.";
+
     private static final int HEADER_MAX = 256;
     private static final int TRAILER_LINE_MAX = 2048;
     private static final int TRAILER_LINES_MAX = 32;
@@ -118,7 +120,7 @@ final class AwsChunkedBody extends AbstractByteSource {
         left = Long.parseLong(size.strip(), 16);
         inChunk = true;
         if (length >= 0 && (position + left > length || left == 0 && position < length)) {
-            throw S3Error.INCOMPLETE_BODY.exception("The body's length differs from x-amz-decoded-content-length.");
+            throw S3Error.INCOMPLETE_BODY.exception(WRONG_LENGTH);
         }
     }
 
