@@ -15,6 +15,7 @@ import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -64,8 +66,8 @@ final class BucketImport {
         this.sourceBucket = sourceBucket;
         ConfigurationImport configurations = new ConfigurationImport(context, report, sourceBucket);
         isVersioned = configurations.isSourceVersioned();
-        listing = new SourceListing(
-                context.source(), sourceBucket, context.options().prefix(), isVersioned);
+        listing = list(
+                context.options().prefix(), isVersioned ? SourceListing.Method.VERSIONS : SourceListing.Method.OBJECTS);
         listing.requireAvailable();
         Bucket found = findOrCreate(name);
         lock.acquire(found);
@@ -122,6 +124,11 @@ final class BucketImport {
             abortUploads();
             report.requireRunning();
             verification.run(sourceBucket, isVersioned);
+            if (isVersioned) {
+                copyOverlooked(SourceListing.Method.VERSIONS_IN_OTHER_PAGES);
+            }
+            copyOverlooked(
+                    hasListObjectsV2() ? SourceListing.Method.OBJECTS_V2 : SourceListing.Method.OBJECTS_IN_OTHER_PAGES);
             requireLock();
         } catch (RuntimeException e) {
             if (bucket.document(LifecycleConfiguration.DOCUMENT) != null) {
@@ -162,6 +169,87 @@ final class BucketImport {
                 }
             }
         }
+    }
+
+    private boolean hasListObjectsV2() {
+        try {
+            context.source()
+                    .document("/" + UriEncoding.encode(sourceBucket) + "?encoding-type=url&list-type=2&max-keys=1&prefix="
+                            + UriEncoding.encode(context.options().prefix()));
+            return true;
+        } catch (SourceException e) {
+            if (e.isUnsupported()) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private SourceListing list(String prefix, SourceListing.Method method) {
+        return new SourceListing(context.source(), sourceBucket, prefix, method);
+    }
+
+    /**
+     * Lists the source in another way, and copies what is missing here. Servers skip entries at the ends of pages, so
+     * the listing that was copied cannot show that the copy is complete. After an error, it is known not to be.
+     */
+    private void copyOverlooked(SourceListing.Method method) {
+        SourceListing other = list(context.options().prefix(), method);
+        while (other.hasNext() && !report.hasErrors()) {
+            report.requireRunning();
+            Map<String, SourceVersion> missing = new TreeMap<>();
+            List<SourceVersion> page =
+                    other.next().stream().flatMap(List::stream).toList();
+            context.await(() -> AsyncLoop.each(
+                    page,
+                    LOOKUPS,
+                    listed -> objects.find(
+                                    Bytes.of(listed.key()),
+                                    listed.id().isEmpty() && isVersioned ? null : listed.targetId())
+                            .thenAccept(found -> {
+                                if (found == null
+                                        || found.isImported() && !listed.hasData(found.size(), found.etag())) {
+                                    missing.put(listed.key(), listed);
+                                }
+                            })));
+            missing.values().forEach(this::copyKeyOf);
+        }
+    }
+
+    /** Copies the missing versions of a key, which a listing of that key alone provides. */
+    private void copyKeyOf(SourceVersion missing) {
+        lastOrders = Map.of();
+        if (!isVersioned) {
+            copyMissing(List.of(missing));
+            return;
+        }
+        SourceListing ofKey = list(missing.key(), SourceListing.Method.VERSIONS_IN_OTHER_PAGES);
+        boolean isListed = false;
+        while (ofKey.hasNext()) {
+            report.requireRunning();
+            List<SourceVersion> versions = ofKey.next().stream()
+                    .flatMap(List::stream)
+                    .filter(each -> each.key().equals(missing.key()))
+                    .toList();
+            if (!versions.isEmpty()) {
+                copyMissing(versions);
+                isListed |= versions.stream()
+                        .anyMatch(each -> missing.id().isEmpty()
+                                ? missing.hasData(each.size(), each.etag())
+                                : each.id().equals(missing.id()));
+            } else if (isListed) {
+                break;
+            }
+        }
+        if (!isListed) {
+            report.error(missing, "one listing of the source has it, but not the list of its key's versions");
+        }
+    }
+
+    private void copyMissing(List<SourceVersion> ofKey) {
+        plan(List.of(ofKey)).getFirst().stream()
+                .filter(planned -> !planned.source().isCopiedAs(planned.stored()))
+                .forEach(this::importOrReport);
     }
 
     private List<List<PlannedVersion>> plan(Collection<List<SourceVersion>> page) {

@@ -31,11 +31,26 @@ final class SourceListing {
     /** The keys and ids on the last page. Some servers repeat the marker's version on the next one. */
     private Set<List<String>> previous = Set.of();
 
-    /** @param isVersioned false to use ListObjects, which servers without versioning have, too */
-    SourceListing(SourceServer server, String bucket, String prefix, boolean isVersioned) {
+    /** The ways to list a bucket. The sizes of their pages have no common divisor, so the pages end at other keys. */
+    enum Method {
+        /** ListObjects, which servers without versioning have, too. */
+        OBJECTS(""),
+        OBJECTS_IN_OTHER_PAGES("max-keys=991&"),
+        OBJECTS_V2("list-type=2&max-keys=997&"),
+        VERSIONS(""),
+        VERSIONS_IN_OTHER_PAGES("max-keys=991&");
+
+        private final String query;
+
+        Method(String query) {
+            this.query = query;
+        }
+    }
+
+    SourceListing(SourceServer server, String bucket, String prefix, Method method) {
         this.server = server;
-        this.isVersioned = isVersioned;
-        request = "/" + UriEncoding.encode(bucket) + (isVersioned ? "?versions&" : "?") + "encoding-type=url&prefix="
+        isVersioned = method == Method.VERSIONS || method == Method.VERSIONS_IN_OTHER_PAGES;
+        request = "/" + UriEncoding.encode(bucket) + (isVersioned ? "?versions&" : "?") + "encoding-type=url&" + method.query + "prefix="
                 + UriEncoding.encode(prefix);
     }
 
@@ -87,6 +102,11 @@ final class SourceListing {
     }
 
     private String markers(XmlElement page, List<SourceVersion> listed) {
+        String token = page.path("NextContinuationToken").text();
+        if (!token.isEmpty()
+                && request.contains("&list-type=2")) { // A server without version 2 answers with version 1.
+            return "&continuation-token=" + UriEncoding.encode(token);
+        }
         String given = page.path(isVersioned ? "NextKeyMarker" : "NextMarker").text();
         String last = listed.isEmpty() ? "" : listed.getLast().key();
         // Some servers encode the keys, but not the marker.

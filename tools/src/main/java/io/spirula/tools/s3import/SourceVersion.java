@@ -49,6 +49,11 @@ record SourceVersion(
                 && stored.etag().equals(etag);
     }
 
+    /** Compares the data alone, because the times in two kinds of listings may differ in their precision. */
+    boolean hasData(long otherSize, String otherEtag) {
+        return size == otherSize && etag.equals(otherEtag);
+    }
+
     /** Returns the path and the query of a request for this version. */
     String target(String bucket, String... parameters) {
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");

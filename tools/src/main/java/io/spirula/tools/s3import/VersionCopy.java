@@ -203,7 +203,10 @@ final class VersionCopy {
     private record Part(int number, int count, long offset, boolean original) {}
 
     private UploadedPart copyPart(MultipartUpload upload, @Nullable DataKey dataKey, Part part) {
-        Map<String, String> headers = new TreeMap<>(Map.of("if-match", XmlResponses.quoted(version.etag())));
+        Map<String, String> headers = new TreeMap<>();
+        if (version.isNull()) { // Other versions cannot change, and SeaweedFS would compare with the current one.
+            headers.put("if-match", XmlResponses.quoted(version.etag()));
+        }
         if (!part.original) {
             long end = Math.min(version.size(), part.offset + Math.ceilDiv(version.size(), part.count));
             headers.put("range", "bytes=" + part.offset + "-" + (end - 1));

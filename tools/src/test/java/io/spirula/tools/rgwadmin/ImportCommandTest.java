@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports from a gateway that imitates the habits and the failures of other servers. */
 @Timeout(120)
@@ -440,5 +441,25 @@ class ImportCommandTest {
                         "--source-bucket=bkt",
                         "--bucket="))
                 .allSatisfy(option -> assertThat(run(option)).matches("ERROR: .*\n= [1-9]\\d*"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatTheCopiedListingSkipsIsFoundByAnother(boolean isVersioned) {
+        if (isVersioned) {
+            versioning("Enabled");
+        }
+        List.of("a", "a", "b").forEach(key -> source.put("/bkt/" + key, key));
+        source.quirk = (request, server) ->
+                server.apply(request.endsWith("prefix=") && !request.contains("list-type=2") ? request + "b" : request);
+        assertImportsEqually(isVersioned ? "3 copied" : "2 copied");
+    }
+
+    @Test
+    void aPolicyThatCannotBeAppliedStopsTheImport() {
+        source.put("/bkt/a", "x");
+        source.quirk = (request, server) -> server.apply(request.replace("?policy", "?acl"));
+        assertThat(run()).contains("policy").endsWith("= 1");
+        assertThat(target.send("GET", "/bkt/a", "", Map.of()).status()).isEqualTo(404);
     }
 }

@@ -27,6 +27,7 @@ public final class Tier {
         public static final String DETERMINISM = "determinism";
         public static final String GUIDES = "guides";
         public static final String HOSTS = "hosts";
+        public static final String IMPORTS = "imports";
         public static final String KAFKA = "kafka";
         public static final String KERNEL = "kernel";
         public static final String LAUNCHERS = "launchers";
