@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -121,7 +122,20 @@ public record BacktraceStore(StoreRepair driver, BucketIndexFormat format, Clock
 
     /** Returns whether an index has a version with this anchor. */
     public CompletableFuture<Boolean> isIndexed(Table index, Bytes key, Version version, BlobAddress anchor) {
-        return index.read(key, cellsOf(version)).thenApply(row -> find(row, version, anchor) != null);
+        return index.read(key, cellsOf(version)).thenCompose(row -> {
+            Bytes newest = row.get(format.current());
+            String olderNull = newest == null ? "" : format.noncurrentNullOrder(newest);
+            boolean isFound = find(row, version, anchor) != null;
+            if (isFound || olderNull.isEmpty() || olderNull.equals(version.order())) {
+                return completedFuture(isFound);
+            }
+            // The null version may have taken over the blobs, and become noncurrent since.
+            return isIndexed(
+                    index,
+                    key,
+                    new Version(olderNull, false, version.blob(), version.body(), version.stored()),
+                    anchor);
+        });
     }
 
     private List<CellAddress> cellsOf(Version version) {
@@ -135,15 +149,17 @@ public record BacktraceStore(StoreRepair driver, BucketIndexFormat format, Clock
     /** A version as the index has it, and its parts. */
     private record IndexedVersion(Version version, List<Part> parts) {}
 
-    /** Returns a version from the {@link #cellsOf cells} of its row, or null if it is missing or has another anchor. */
+    /**
+     * Returns the version with an anchor from the {@link #cellsOf cells} of its row, or null if there is none. Its sort
+     * key is newer than the wanted one if a copy onto itself has kept the blobs.
+     */
     private @Nullable IndexedVersion find(Map<CellAddress, Bytes> row, Version wanted, BlobAddress anchor) {
-        Bytes newest = row.get(format.current());
-        boolean isCurrent = newest != null && format.version(newest).order().equals(wanted.order());
-        Bytes stored = isCurrent ? newest : row.get(format.noncurrent(wanted.order()));
-        if (stored == null) {
+        Bytes noncurrent = row.get(format.noncurrent(wanted.order()));
+        Bytes stored = noncurrent != null ? noncurrent : row.get(format.current());
+        Version version = stored == null ? null : format.version(stored);
+        if (version == null || !Objects.equals(version.body(), wanted.body())) {
             return null;
         }
-        Version version = format.version(stored);
         List<Part> parts = partsOf(wanted.body() == null ? null : row.get(wanted.body()));
         // Only the ids are compared, because the same pool can have several names as a placement target.
         BlobAddress found = anchor(version, parts);
@@ -209,7 +225,7 @@ public record BacktraceStore(StoreRepair driver, BucketIndexFormat format, Clock
             return completedFuture(AttemptOutcome.done(false));
         }
         Version current = format.version(newest);
-        boolean isCurrent = current.order().equals(wanted.order());
+        boolean isCurrent = current.order().equals(indexed.version.order());
         CompletableFuture<List<Bytes>> newer =
                 isCurrent ? completedFuture(List.of()) : newerWithoutBlobs(index, key, current, wanted, old);
         return newer.thenCompose(found -> {

@@ -43,4 +43,7 @@ public interface BucketIndexFormat {
 
     /** Returns the address of the noncurrent version with a sort key. */
     CellAddress noncurrent(String order);
+
+    /** Returns the sort key of the null version from a value of the section CURRENT; empty unless it is noncurrent. */
+    String noncurrentNullOrder(Bytes current);
 }

@@ -7,7 +7,9 @@ import io.spirula.common.encoding.Encoder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,11 @@ public record Bucket(
 
     public @Nullable String document(String name) {
         return documents.get(name);
+    }
+
+    /** Returns whether another state of this bucket has the same configurations of these names. */
+    public boolean hasSameDocuments(Bucket other, String... names) {
+        return Stream.of(names).allMatch(each -> Objects.equals(document(each), other.document(each)));
     }
 
     /** Returns this bucket with a configuration changed, or removed if {@code value} is null. */

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param journals supplies the writer of the multisite sync log, or null. It is called for each change, because a zone
  *     may join during a long upload.
+ * @param guard runs between the read of the row and each commit, and fails to refuse the change
  */
 record BucketIndex(
         Table table,
@@ -41,7 +42,8 @@ record BucketIndex(
         IdGenerator names,
         Duration garbageDelay,
         PreCommitObserver observer,
-        Supplier<MultisiteCallbacks.@Nullable SyncLogWriter> journals) {
+        Supplier<MultisiteCallbacks.@Nullable SyncLogWriter> journals,
+        Supplier<CompletableFuture<Void>> guard) {
     static final String OBJECTS = "objects";
     static final String BYTES = "bytes";
     static final String ROUNDED = "rounded";
@@ -237,6 +239,42 @@ record BucketIndex(
                 return commit(change, version, observe(kind, key, version, change));
             });
         };
+    }
+
+    /**
+     * Replaces the current null version by a new one that takes over its data. Fails with
+     * {@link VersionReplacedException} if the current version is no longer {@code old}.
+     */
+    CompletableFuture<ObjectVersion> replaceKeepingData(
+            Bytes key, ObjectVersion old, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft) {
+        return change(key, (stored, row, removedNull) -> {
+            if (row == null || !row.current().equals(old)) {
+                throw new VersionReplacedException();
+            }
+            condition.accept(old);
+            S3Error.OPERATION_ABORTED.throwIf(old.hasLock());
+            RowCompareAndSet change = new RowCompareAndSet(key);
+            ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, false), change);
+            change.replace(BucketIndexEntry.CELL, stored, new BucketIndexEntry(version, "").toBytes());
+            // The upkeep of backtraces finds the blobs of a new version only if the change has its list of parts.
+            CompletableFuture<?> listed = old.content().place() == DataLayout.PARTS
+                    ? body(key, old).thenApply(parts -> change.replace(BucketIndexEntry.body(old), parts, parts))
+                    : CompletableFuture.allOf();
+            return listed.thenCompose(
+                    _ -> commit(change, version, observe(ObjectChangeKind.CREATED, key, version, change)));
+        });
+    }
+
+    /** Returns whether a key has all the versions with these sort keys at one moment. */
+    CompletableFuture<Boolean> hasAll(Bytes key, List<String> orders) {
+        List<CellAddress> wanted = new ArrayList<>(List.of(BucketIndexEntry.CELL));
+        orders.forEach(order -> wanted.add(BucketIndexEntry.older(order)));
+        return table.read(key, wanted).thenApply(cells -> {
+            BucketIndexEntry row = BucketIndexEntry.of(stored(cells));
+            String current = row == null ? "" : row.current().order();
+            return orders.stream()
+                    .allMatch(order -> order.equals(current) || cells.containsKey(BucketIndexEntry.older(order)));
+        });
     }
 
     /**
@@ -486,8 +524,25 @@ record BucketIndex(
         }
     }
 
+    /** Returns a view whose commits must pass another guard first. */
+    BucketIndex guardedBy(Supplier<CompletableFuture<Void>> other) {
+        return new BucketIndex(
+                table,
+                queues,
+                names,
+                garbageDelay,
+                observer,
+                journals,
+                () -> other.get().thenCompose(_ -> guard.get()));
+    }
+
+    /** Commits a change like {@link Table#commit}, unless the guard fails. */
+    CompletableFuture<Boolean> commit(RowCompareAndSet change) {
+        return guard.get().thenCompose(_ -> table.commit(change));
+    }
+
     private <T> CompletableFuture<AttemptOutcome<T>> commit(RowCompareAndSet change, T result, Runnable committed) {
-        return table.commit(change).thenApply(held -> {
+        return commit(change).thenApply(held -> {
             if (held) {
                 committed.run();
             }

@@ -1,5 +1,7 @@
 package io.spirula.rgw.gateway;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -63,6 +65,11 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
                             .map(part -> new BucketIndexFormat.Part(
                                     UploadedPart.CODEC.fromBytes(part).blob().address(), part))
                             .toList();
+        }
+
+        @Override
+        public String noncurrentNullOrder(Bytes current) {
+            return requireNonNull(of(current)).olderNull;
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
@@ -88,6 +89,22 @@ public final class BucketObjects {
         return view;
     }
 
+    /**
+     * Returns a view that runs a check before each commit, which fails if the check does. The check follows the read of
+     * the key's current version, and the commit expects that version. So no change that has passed the check overwrites
+     * one that came after the check.
+     */
+    public BucketObjects requiring(Supplier<CompletableFuture<Void>> check) {
+        BucketObjects view = new BucketObjects(store, bucket, index.guardedBy(check), quotas, downloads, sender);
+        view.origin = origin;
+        return view;
+    }
+
+    /** Returns whether a key has all the versions with these sort keys. */
+    public CompletableFuture<Boolean> hasVersions(Bytes key, List<String> orders) {
+        return index.hasAll(key, orders);
+    }
+
     /** Returns a version, or the current one if {@code versionId} is null. Returns null if it does not exist. */
     public CompletableFuture<@Nullable ObjectVersion> find(Bytes key, @Nullable String versionId) {
         return index.find(key, versionId, false);
@@ -112,6 +129,20 @@ public final class BucketObjects {
             BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), encryptor);
             return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition));
         });
+    }
+
+    /**
+     * Overwrites the current null version like {@link #put}, but keeps its data where it is. The bucket's versioning
+     * must not be enabled. Fails with {@link VersionReplacedException} if the version has changed since it was read.
+     */
+    public CompletableFuture<ObjectVersion> replaceMetadata(
+            Bytes key, ObjectVersion old, NewObjectMetadata draft, Consumer<@Nullable ObjectVersion> condition) {
+        Map<String, String> attributes = draft.attributes().apply(old.etag());
+        return index.replaceKeepingData(
+                key,
+                old,
+                condition,
+                (order, change) -> version(order, draft, attributes, old.size(), old.etag(), old.content()));
     }
 
     /** Runs a write with its object count and size reserved against the quotas; see {@link QuotaEnforcer#upload}. */

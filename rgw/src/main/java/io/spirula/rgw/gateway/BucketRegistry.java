@@ -75,6 +75,16 @@ public final class BucketRegistry {
                 .thenApply(now -> now != null && now.id().equals(known.id()) ? now : null);
     }
 
+    /** Reads a bucket's metadata like {@link #findAgain}, but fails with NoSuchBucket if it was removed. */
+    public CompletableFuture<Bucket> readAgain(Bucket known) {
+        return findAgain(known).thenApply(now -> {
+            if (now == null) {
+                throw S3Error.NO_SUCH_BUCKET.ofBucket(known.name());
+            }
+            return now;
+        });
+    }
+
     /**
      * Creates a bucket.
      *

@@ -354,7 +354,8 @@ public final class GatewayStorageLayer {
                 names,
                 garbageDelay,
                 (kind, key, version, change) -> currentObserver.observe(bucket, cause, kind, key, version, change),
-                () -> zones.journal(bucket));
+                () -> zones.journal(bucket),
+                CompletableFuture::allOf);
         return new BucketObjects(data.of(throttle, sender == null), bucket, index, quotas, downloads, sender);
     }
 

@@ -86,7 +86,7 @@ public final class MultipartUploads {
                 .add(BucketIndex.PLACEHOLDERS, 1);
         return objects.counted(1, 0, counted -> {
                     objects.requireSpace(draft.storageClass());
-                    return table.commit(change);
+                    return index.commit(change);
                 })
                 .thenApply(x -> upload);
     }
@@ -157,7 +157,7 @@ public final class MultipartUploads {
      * the upload was completed or aborted.
      */
     private <T> CompletableFuture<AttemptOutcome<T>> commit(RowCompareAndSet change, MultipartUpload upload, T result) {
-        return table.commit(change)
+        return index.commit(change)
                 .thenCompose(held -> unlessEnded(change.row(), upload, AttemptOutcome.doneIf(held, result)));
     }
 

@@ -2,13 +2,16 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.VersionPage;
 import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -215,46 +218,41 @@ public record ObjectListing(
     private static CompletableFuture<ObjectListing> versions(Table table, Query range, String after, PageBuilder page) {
         Bytes start = range.afterVersion == null ? range.start() : range.after;
         Bytes column = after.isEmpty() ? Bytes.EMPTY : Bytes.concat(List.of(Bytes.of(after), AFTER));
-        int size = Math.min(PAGE, range.max + 1);
-        SectionScanner current = new SectionScanner(table, TableSection.CURRENT, start, size);
-        SectionScanner older = new SectionScanner(table, TableSection.VERSION, start, column, size);
-        return AsyncLoop.whileTrue(() -> current.peek()
-                        .thenCompose(newest -> older.peekBehind(current).thenApply(old -> {
-                            // An older version follows the current one of its key, which has been listed before.
-                            boolean takeOlder =
-                                    old != null && (newest == null || old.row().compareTo(newest.row()) < 0);
-                            Table.Entry entry = takeOlder ? old : newest;
-                            if (entry == null || !entry.row().startsWith(range.prefix)) {
-                                return false;
-                            }
-                            ObjectVersion.ListingSummary version = ObjectVersion.ListingSummary.of(entry.value());
-                            if (!takeOlder
-                                    && entry.row().equals(range.after)
-                                    && version.order().compareTo(Bytes.of(after)) <= 0) {
-                                current.advance();
-                                return true;
-                            }
-                            if (takeOlder
-                                    && entry.row().equals(page.last)
-                                    && version.order().compareTo(page.lastVersion) <= 0) {
-                                older.advance(); // The key was written after its current version had been read.
-                                return true;
-                            }
-                            if (page.full()) {
-                                return false;
-                            }
-                            Bytes prefix = range.commonPrefix(entry.row());
-                            if (prefix != null) {
-                                page.add(prefix);
-                                current.seek(successor(prefix));
-                                older.seek(successor(prefix));
-                            } else {
-                                page.add(entry, version, !takeOlder);
-                                (takeOlder ? older : current).advance();
-                            }
-                            return true;
-                        })))
+        return AsyncLoop.follow(new ScanPosition(TableSection.VERSION, start, column), from -> {
+                    boolean isAfterPrefix =
+                            !page.prefixes.isEmpty() && from.row().equals(successor(page.last));
+                    int size = Math.min(isAfterPrefix ? SectionScanner.AFTER_SEEK : PAGE, range.max + 1);
+                    return table.scanVersions(from.row(), from.column(), size)
+                            .thenApply(read -> take(read, from, page));
+                })
                 .thenApply(x -> page.page(Set.of(TableRevision.UNKNOWN)));
+    }
+
+    /** Adds versions from a position on to a listing page. Returns the position from which the page needs more. */
+    private static Optional<ScanPosition> take(VersionPage read, ScanPosition from, PageBuilder page) {
+        ScanPosition wanted = from;
+        for (Table.Entry stored : read.entries()) {
+            if (stored.row().compareTo(wanted.row()) < 0) {
+                continue;
+            }
+            Table.Entry entry = stored.compact();
+            ObjectVersion.ListingSummary version = ObjectVersion.ListingSummary.of(entry.value());
+            if (entry.row().equals(wanted.row()) && version.order().compareTo(wanted.column()) < 0) {
+                continue;
+            }
+            if (!entry.row().startsWith(page.range.prefix) || page.full()) {
+                return Optional.empty();
+            }
+            Bytes prefix = page.range.commonPrefix(entry.row());
+            if (prefix != null) {
+                page.add(prefix);
+                wanted = new ScanPosition(TableSection.VERSION, successor(prefix), Bytes.EMPTY);
+            } else {
+                page.add(entry, version, entry.column().isEmpty());
+            }
+        }
+        ScanPosition next = read.next();
+        return Optional.ofNullable(next != null && next.row().compareTo(wanted.row()) < 0 ? wanted : next);
     }
 
     /** Returns the first key that is above all keys with this prefix. */

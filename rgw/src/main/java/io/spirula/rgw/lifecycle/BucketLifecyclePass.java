@@ -44,6 +44,9 @@ final class BucketLifecyclePass {
      */
     private static final int STEP_CHARS = 20_000_000;
 
+    /** The current version, and the most noncurrent ones that a rule can retain. */
+    private static final int MAX_KEPT = 101;
+
     /** The number of objects that are changed at the same time. */
     private static final int CONCURRENT = 16;
 
@@ -64,6 +67,9 @@ final class BucketLifecyclePass {
 
     private Instant newerSince = Instant.EPOCH;
     private int versions;
+
+    /** The sort keys of that key's newest versions that stay. They are the reason why older ones may expire. */
+    private final List<String> kept = new ArrayList<>();
 
     BucketLifecyclePass(
             GatewayStorageLayer gateway, Bucket bucket, Duration day, LifecycleWorker.BucketPassLease lease) {
@@ -142,7 +148,7 @@ final class BucketLifecyclePass {
     private CompletableFuture<Void> apply(
             LifecycleConfiguration rules, ObjectListing page, @Nullable ObjectListing following) {
         Instant now = gateway.clock().now();
-        BucketObjects objects = gateway.objects(bucket, CAUSE, null);
+        BucketObjects objects = objects();
         List<List<Supplier<CompletableFuture<?>>>> changes = new ArrayList<>();
         List<ObjectListing.Entry> entries = page.entries();
         for (int i = 0; i < entries.size(); i++) {
@@ -156,7 +162,8 @@ final class BucketLifecyclePass {
                 if (!entry.key().equals(key)) {
                     key = entry.key();
                     versions = 0;
-                    newerSince = now; // The page lacks the current version if the key was created while it was read.
+                    newerSince = now;
+                    kept.clear();
                 }
                 changes.add(new ArrayList<>());
             }
@@ -172,10 +179,35 @@ final class BucketLifecyclePass {
             newerSince = version.modified();
             Action action = rules.action(candidate, now, day);
             if (action != null) {
-                changes.getLast().add(() -> apply(objects, candidate, action, now));
+                BucketObjects guarded = requiringKeptVersions(objects);
+                changes.getLast().add(() -> apply(guarded, candidate, action, now));
+            }
+            if (!(action instanceof Action.Expire) && kept.size() < MAX_KEPT) {
+                kept.add(version.order());
             }
         }
         return runAll(changes);
+    }
+
+    /** Returns the bucket's objects, whose changes fail once the bucket has other rules or another versioning. */
+    private BucketObjects objects() {
+        Bucket read = bucket;
+        return gateway.objects(read, CAUSE, null)
+                .requiring(() -> gateway.buckets()
+                        .readAgain(read)
+                        .thenAccept(now -> S3Error.PRECONDITION_FAILED.throwUnless(now.versioning() == read.versioning()
+                                && now.hasSameDocuments(read, LifecycleConfiguration.DOCUMENT)
+                                && now.document(LifecycleWorker.SUSPENDED) == null)));
+    }
+
+    /** Returns a view whose changes fail if a client has deleted one of the {@link #kept} versions meanwhile. */
+    private BucketObjects requiringKeptVersions(BucketObjects objects) {
+        Bytes row = key;
+        List<String> newer = List.copyOf(kept);
+        return newer.isEmpty()
+                ? objects
+                : objects.requiring(
+                        () -> objects.hasVersions(row, newer).thenAccept(S3Error.PRECONDITION_FAILED::throwUnless));
     }
 
     private CompletableFuture<?> apply(
@@ -183,10 +215,18 @@ final class BucketLifecyclePass {
         ObjectVersion version = candidate.version();
         return switch (action) {
             case Action.Transition(String storageClass) ->
-                objects.transition(candidate.key(), version, storageClass)
+                objects.requiring(() -> requireUnchanged(objects, candidate))
+                        .transition(candidate.key(), version, storageClass)
                         .handle((moved, error) -> error == null || skip(candidate, Futures.cause(error)));
             case Action.Expire() -> expire(objects, candidate, now);
         };
+    }
+
+    /** Fails if other rules may apply to a version by now, because it has other tags or is no longer current. */
+    private static CompletableFuture<Void> requireUnchanged(BucketObjects objects, LifecycleCandidate candidate) {
+        ObjectVersion listed = candidate.version();
+        return objects.find(candidate.key(), candidate.latest() ? null : listed.id())
+                .thenAccept(now -> S3Error.PRECONDITION_FAILED.throwUnless(listed.equals(now)));
     }
 
     /**
@@ -225,7 +265,7 @@ final class BucketLifecyclePass {
     }
 
     private CompletableFuture<Void> abortUploads(LifecycleConfiguration rules, Bytes prefix) {
-        MultipartUploads uploads = gateway.objects(bucket).uploads();
+        MultipartUploads uploads = objects().uploads();
         Instant now = gateway.clock().now();
         ObjectListing.Query first = ObjectListing.Query.first(prefix, pageSize());
         return AsyncLoop.follow(

@@ -1,8 +1,8 @@
 package io.spirula.rgw.message;
 
 /**
- * Signals that an object version was overwritten or deleted before its data could be read. The request must look up the
- * key again.
+ * Signals that an object version was overwritten or deleted while a request depended on it. The request must look up
+ * the key again.
  */
 public final class VersionReplacedException extends S3Exception {
     public VersionReplacedException() {

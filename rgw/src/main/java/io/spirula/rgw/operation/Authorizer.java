@@ -146,6 +146,7 @@ public final class Authorizer {
         if (!isAllowed(call, action)) {
             throw denied(call, action);
         }
+        call.authorizations().add(changed -> require(changed, action));
     }
 
     private static void requireKeyAllows(RequestContext call, Action action) {
@@ -269,6 +270,11 @@ public final class Authorizer {
 
     /** Fails with AccessDenied if a policy explicitly denies an implied action, such as tagging during an upload. */
     public void requireNotDenied(RequestContext call, Action action) {
+        failIfDenied(call, action);
+        call.authorizations().add(changed -> failIfDenied(changed, action));
+    }
+
+    private void failIfDenied(RequestContext call, Action action) {
         if (!call.caller().isAdministrator()
                 && call.caller()
                         .requester()
@@ -295,6 +301,7 @@ public final class Authorizer {
         if (requester.isDenied(bucket, Action.PUT_OBJECT_TAGGING, object, context.get())) {
             throw deniedIn(call, Action.PUT_OBJECT_TAGGING, context.get());
         }
+        call.authorizations().add(changed -> requireForCopiedTags(changed, tags));
     }
 
     /**
@@ -310,11 +317,13 @@ public final class Authorizer {
      * tags. The normal authorization of these actions cannot check that, because it runs before the object is read.
      */
     public void requireNotDeniedByTags(RequestContext call, Action action, @Nullable ObjectVersion present) {
-        if (present != null
-                && present.attribute(ObjectAttributeNames.TAGS) != null
-                && call.caller().requester().asksForExistingTags(settings(call.bucket()))) {
-            requireNotDeniedForVersion(call.with(present), action);
+        if (present == null || present.attribute(ObjectAttributeNames.TAGS) == null) {
+            return;
         }
+        if (call.caller().requester().asksForExistingTags(settings(call.bucket()))) {
+            failIfDenied(call.with(present), exact(call, action));
+        }
+        call.authorizations().add(changed -> requireNotDeniedByTags(changed, action, present));
     }
 
     /**

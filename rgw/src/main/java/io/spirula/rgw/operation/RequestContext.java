@@ -25,8 +25,11 @@ import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * @param pace throttles the store accesses of the calling user
  * @param found the bucket; null if the request addresses none, or one that does not exist yet
  * @param version the version that the request concerns, if its action depends on an existing object
+ * @param authorizations the checks of rights that the request has passed for this target. They are repeated at its
+ *     commit if the bucket or the version has changed, because a client can delay its request's body for long.
  */
 public record RequestContext(
         GatewayStorageLayer gateway,
@@ -53,7 +58,8 @@ public record RequestContext(
         UserThrottle pace,
         RequestTarget target,
         @Nullable Bucket found,
-        @Nullable ObjectVersion version) {
+        @Nullable ObjectVersion version,
+        List<Consumer<RequestContext>> authorizations) {
     /** The largest XML or JSON document that a request may have. */
     private static final int MAX_DOCUMENT_BYTES = 4 << 20;
 
@@ -81,8 +87,38 @@ public record RequestContext(
         return target.key();
     }
 
+    /**
+     * Returns the bucket's objects. Their changes fail with AccessDenied if the sender has lost its right to them since
+     * the request began, and with SlowDown, which clients retry, if the settings for new versions have changed.
+     */
     public BucketObjects objects() {
-        return gateway.objects(bucket(), NotificationEventResolver.of(this), user(), pace);
+        return gateway.objects(bucket(), NotificationEventResolver.of(this), user(), pace)
+                .requiring(() -> gateway.buckets().readAgain(bucket()).thenAccept(now -> {
+                    authorizeAgain(now, version);
+                    requireSameSettings(now);
+                }));
+    }
+
+    private void requireSameSettings(Bucket now) {
+        S3Error.SLOW_DOWN.throwUnless(
+                now.versioning() == bucket().versioning()
+                        && now.objectLock() == bucket().objectLock()
+                        && now.hasSameDocuments(
+                                bucket(),
+                                "encryption",
+                                "object-lock",
+                                Authorizer.OWNERSHIP_CONTROLS,
+                                Authorizer.PUBLIC_ACCESS_BLOCK),
+                "The bucket's settings have changed during the request. Please send it again.");
+    }
+
+    private void authorizeAgain(Bucket now, @Nullable ObjectVersion present) {
+        if (!now.equals(found) || !Objects.equals(present, version)) {
+            RequestContext changed = at(target, now).with(present);
+            authorizations.forEach(check -> check.accept(changed));
+            S3Error.SLOW_DOWN.throwUnless(
+                    now.owner().equals(bucket().owner()), "The bucket's owner has changed during the request.");
+        }
     }
 
     public BucketRegistry buckets() {
@@ -109,7 +145,12 @@ public record RequestContext(
      * instead of {@link #bucket}, because it runs again after a concurrent change.
      */
     public CompletableFuture<Response> updateBucket(int status, UnaryOperator<Bucket> edit) {
-        return buckets().update(bucket(), edit).thenApply(x -> Response.of(status));
+        return buckets()
+                .update(bucket(), now -> {
+                    authorizeAgain(now, version);
+                    return edit.apply(now);
+                })
+                .thenApply(x -> Response.of(status));
     }
 
     /** Returns the id of the version that the request addresses, or null if it is for the current one. */
@@ -169,19 +210,42 @@ public record RequestContext(
 
     public RequestContext with(@Nullable ObjectVersion other) {
         return new RequestContext(
-                gateway, access, sender, caller, memory, keepAlive, budget, pace, target, found, other);
+                gateway, access, sender, caller, memory, keepAlive, budget, pace, target, found, other, authorizations);
     }
 
     /** Returns a copy of this context that addresses another object of the same bucket. */
     public RequestContext at(Bytes key, @Nullable String versionId) {
         RequestTarget other = new RequestTarget(target.tenant(), target.bucket(), key, versionId);
-        return new RequestContext(gateway, access, sender, caller, memory, keepAlive, budget, pace, other, found, null);
+        return new RequestContext(
+                gateway,
+                access,
+                sender,
+                caller,
+                memory,
+                keepAlive,
+                budget,
+                pace,
+                other,
+                found,
+                null,
+                new ArrayList<>());
     }
 
     /** Returns a copy of this context that addresses an object of another bucket. */
     public RequestContext at(RequestTarget other, Bucket bucket) {
         return new RequestContext(
-                gateway, access, sender, caller, memory, keepAlive, budget, pace, other, bucket, null);
+                gateway,
+                access,
+                sender,
+                caller,
+                memory,
+                keepAlive,
+                budget,
+                pace,
+                other,
+                bucket,
+                null,
+                new ArrayList<>());
     }
 
     /**
@@ -215,8 +279,9 @@ public record RequestContext(
      */
     public CompletableFuture<ObjectVersion> update(UnaryOperator<ObjectVersion> edit) {
         ObjectVersion allowed = object();
-        return objects().update(key(), allowed.id(), present -> {
+        return objects().update(key(), versionId(), present -> {
             S3Error.OPERATION_ABORTED.throwUnless(present.order().equals(allowed.order()));
+            authorizeAgain(bucket(), present);
             return edit.apply(present);
         });
     }

@@ -52,6 +52,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -364,9 +365,10 @@ public final class S3Service {
                 action == null ? CompletableFuture.completedFuture(call) : access.authorize(call, action);
         return authorized
                 .thenCompose(route.operation()::run)
-                .exceptionallyCompose(error -> attempts > 1 && Futures.cause(error) instanceof VersionReplacedException
-                        ? run(call, route, attempts - 1)
-                        : CompletableFuture.failedFuture(error))
+                .exceptionallyCompose(FutureFailures.on(VersionReplacedException.class, () -> {
+                    S3Error.SLOW_DOWN.throwIf(attempts == 1, "The object keeps changing.");
+                    return run(call, route, attempts - 1);
+                }))
                 .exceptionallyCompose(error -> checkBucket(call, Futures.cause(error)));
     }
 
@@ -456,7 +458,8 @@ public final class S3Service {
                 lane,
                 target,
                 null,
-                null);
+                null,
+                new ArrayList<>());
         return target.isService()
                 ? CompletableFuture.completedFuture(call)
                 : gateway.buckets(lane).find(target.tenant(), target.bucket()).thenApply(bucket -> {

@@ -27,6 +27,11 @@ public interface ForwardingTable extends Table {
     }
 
     @Override
+    default CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+        return table().scanVersions(fromRow, fromColumn, max);
+    }
+
+    @Override
     default CompletableFuture<Boolean> seal(TableSection section) {
         return table().seal(section);
     }

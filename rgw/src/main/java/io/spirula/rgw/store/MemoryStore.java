@@ -45,6 +45,19 @@ public final class MemoryStore implements GatewayStore {
     private final Map<String, Map<BlobPieceKey, Bytes>> places = new HashMap<>();
     private final CacheInvalidationChannel notices = new LocalCacheInvalidationChannel();
 
+    /** Returns an independent store with the same contents. */
+    public MemoryStore copy() {
+        MemoryStore copy = new MemoryStore();
+        tables.forEach((name, table) -> {
+            TableData same = copy.tables.computeIfAbsent(name, _ -> new TableData());
+            same.entries.putAll(table.entries);
+            same.counters.putAll(table.counters);
+            same.sealed = table.sealed;
+        });
+        places.forEach((place, pieces) -> copy.places.put(place, new HashMap<>(pieces)));
+        return copy;
+    }
+
     @Override
     public CompletableFuture<Void> createTable(String name) {
         tables.computeIfAbsent(StoreNameValidator.check(name), _ -> new TableData());
@@ -132,6 +145,14 @@ public final class MemoryStore implements GatewayStore {
                 change.counters().forEach((counter, amount) -> table.counters.merge(counter, amount, Long::sum));
                 return true;
             });
+        }
+
+        @Override
+        public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+            return scan(TableSection.CURRENT, fromRow, Bytes.EMPTY, max)
+                    .thenCombine(
+                            scan(TableSection.VERSION, fromRow, fromColumn, max),
+                            (current, noncurrent) -> VersionPage.of(current, noncurrent, null));
         }
 
         @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class SectionScanner {
     private static final Bytes AFTER = Bytes.wrap(new byte[1]);
     /** The size of the first page after a seek, in entries. It is small because often only one entry is needed. */
-    private static final int AFTER_SEEK = 8;
+    public static final int AFTER_SEEK = 8;
 
     private final Table table;
     private final TableSection section;
@@ -45,45 +45,24 @@ public final class SectionScanner {
 
     /** Returns the next entry without consuming it, or null at the end of the section. {@link #advance} consumes it. */
     public CompletableFuture<@Nullable Entry> peek() {
-        return peekUpTo(null);
-    }
-
-    /**
-     * Returns the next entry like {@link #peek}, but never reads further ahead than another scanner of the same table.
-     * Returns null if there is no entry up to the last row that {@code leader} has fetched.
-     */
-    public CompletableFuture<@Nullable Entry> peekBehind(SectionScanner leader) {
-        List<Entry> read = leader.page.entries();
-        return peekUpTo(leader.next < read.size() ? read.getLast().row() : null);
-    }
-
-    private CompletableFuture<@Nullable Entry> peekUpTo(@Nullable Bytes lastRow) {
-        if (next < page.entries().size()) {
-            return CompletableFuture.completedFuture(page.entries().get(next));
-        }
-        if (!page.more() || (lastRow != null && fromRow.compareTo(lastRow) > 0)) {
-            return CompletableFuture.completedFuture(null);
+        if (next < page.entries().size() || !page.more()) {
+            return CompletableFuture.completedFuture(peekNow());
         }
         int size = nextSize;
         nextSize = Math.min(pageSize, size * AFTER_SEEK);
-        CompletableFuture<Table.Page> reading = lastRow == null
-                ? table.scan(section, fromRow, fromColumn, size)
-                : table.scanUpTo(section, fromRow, fromColumn, lastRow, size);
-        return reading.thenApply(this::detach).thenCompose(read -> {
-            page = read;
-            revisions.addAll(read.revisions());
-            next = 0;
-            if (lastRow != null && !read.more()) {
-                page = new Table.Page(read.entries(), true);
-                fromRow = Bytes.concat(List.of(lastRow, AFTER));
-                fromColumn = Bytes.EMPTY;
-            } else if (!read.entries().isEmpty()) {
-                Entry last = read.entries().getLast();
-                fromRow = last.row();
-                fromColumn = Bytes.concat(List.of(last.column(), AFTER));
-            }
-            return peekUpTo(lastRow);
-        });
+        return table.scan(section, fromRow, fromColumn, size)
+                .thenApply(this::detach)
+                .thenCompose(read -> {
+                    page = read;
+                    revisions.addAll(read.revisions());
+                    next = 0;
+                    if (!read.entries().isEmpty()) {
+                        Entry last = read.entries().getLast();
+                        fromRow = last.row();
+                        fromColumn = Bytes.concat(List.of(last.column(), AFTER));
+                    }
+                    return peek();
+                });
     }
 
     /**
@@ -97,10 +76,7 @@ public final class SectionScanner {
         if (readBytes <= Table.PAGE_BYTES) {
             return read;
         }
-        List<Entry> copies = read.entries().stream()
-                .map(e -> new Entry(
-                        e.row().compact(), e.column().compact(), e.value().compact()))
-                .toList();
+        List<Entry> copies = read.entries().stream().map(Entry::compact).toList();
         return new Table.Page(copies, read.more(), read.revisions());
     }
 

@@ -25,6 +25,11 @@ public interface Table {
 
     /** One cell in the result of a scan, with its row, column and value. */
     record Entry(Bytes row, Bytes column, Bytes value) {
+        /** Returns a copy that does not pin the buffer of its whole page. */
+        public Entry compact() {
+            return new Entry(row.compact(), column.compact(), value.compact());
+        }
+
         int size() {
             return row.size() + column.size() + value.size();
         }
@@ -106,6 +111,12 @@ public interface Table {
             TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         return scan(section, fromRow, fromColumn, max).thenApply(page -> page.upTo(lastRow));
     }
+
+    /**
+     * Scans the sections {@link TableSection#CURRENT} and {@link TableSection#VERSION} atomically, and reads up to
+     * {@code max} entries of each.
+     */
+    CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max);
 
     /**
      * Atomically applies a change of one row if all its preconditions hold. Returns false, and changes nothing, if one

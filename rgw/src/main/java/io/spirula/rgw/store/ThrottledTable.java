@@ -36,6 +36,11 @@ public record ThrottledTable(Table table, UserThrottle throttle) implements Tabl
     }
 
     @Override
+    public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+        return throttle.call(2 * pageBytes(max), () -> table.scanVersions(fromRow, fromColumn, max));
+    }
+
+    @Override
     public CompletableFuture<Boolean> seal(TableSection section) {
         return throttle.call(0, () -> table.seal(section));
     }

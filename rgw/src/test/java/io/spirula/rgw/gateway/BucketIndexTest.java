@@ -9,6 +9,7 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.VersionPage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -52,7 +53,8 @@ class BucketIndexTest {
                 names,
                 Duration.ZERO,
                 (kind, key, version, change) -> () -> {},
-                () -> null);
+                () -> null,
+                CompletableFuture::allOf);
     }
 
     private String write() {
@@ -104,6 +106,11 @@ class BucketIndexTest {
         @Override
         public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
             return next().commit(change);
+        }
+
+        @Override
+        public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+            return next().scanVersions(fromRow, fromColumn, max);
         }
 
         @Override

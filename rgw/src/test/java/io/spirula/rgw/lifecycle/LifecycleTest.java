@@ -282,7 +282,7 @@ class LifecycleTest {
     private static final String OLDER_EXPIRE =
             "<Prefix/><NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>";
 
-    /** Sends requests once, between the scans of current and older versions. */
+    /** Sends requests once, when the pass begins to list the versions. */
     private void whileListing(Runnable requests) {
         s3.slow.beforeScan = section -> {
             if (section == TableSection.VERSION) {

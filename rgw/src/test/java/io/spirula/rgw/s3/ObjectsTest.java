@@ -327,7 +327,7 @@ class ObjectsTest {
                 "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
 
         Answer deleted = s3.send("DELETE", "/photos/a", "if-match", "*");
-        assertThat(deleted.status()).isEqualTo(204);
+        assertThat(deleted.status()).isEqualTo(404);
         assertThat(deleted.headers().has("x-amz-delete-marker")).isFalse();
         assertThat(s3.send("GET", "/photos?versions").body()).doesNotContain("DeleteMarker");
     }
@@ -395,5 +395,21 @@ class ObjectsTest {
         assertThat(s3.sendAs("alice", "POST", "/bucket?delete", deletion).body())
                 .contains("<Error><Key>a</Key><Code>InternalError", "<Deleted><Key>b</Key>");
         assertThat(s3.gateway.background().failures()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, NoSuchKey", "true, PreconditionFailed"})
+    void aConditionalDeletionHasOneWinner(boolean isVersioned, String error) {
+        s3.send("PUT", "/jobs");
+        if (isVersioned) {
+            s3.sendAs("alice", "PUT", "/jobs?versioning", RacedBucket.versioning("Enabled"));
+        }
+        for (String condition : List.of("*", RacedBucket.md5("job"))) {
+            s3.sendAs("alice", "PUT", "/jobs/k", "job");
+            assertThat(s3.send("DELETE", "/jobs/k", "if-match", condition).status())
+                    .isEqualTo(204);
+            assertThat(s3.send("DELETE", "/jobs/k", "if-match", condition).code())
+                    .isEqualTo(error);
+        }
     }
 }

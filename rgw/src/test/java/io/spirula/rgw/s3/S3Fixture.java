@@ -114,6 +114,13 @@ public final class S3Fixture {
         this(other.store, 2, OPTIONS);
     }
 
+    /** Returns a gateway on a copy of the store, with the same time. */
+    S3Fixture copy() {
+        S3Fixture copy = new S3Fixture(store.copy(), 3, OPTIONS);
+        copy.now = now;
+        return copy;
+    }
+
     private S3Fixture(MemoryStore store, int seed, S3ServiceOptions options) {
         this.store = store;
         slow = new SlowStore(store);
@@ -170,7 +177,11 @@ public final class S3Fixture {
         if (!all.has("content-length") && (!body.isEmpty() || method.equals("PUT") || method.equals("POST"))) {
             all.set("content-length", Integer.toString(body.getBytes(StandardCharsets.UTF_8).length));
         }
-        return start(user, method, target, ByteSource.of(Bytes.of(body)), all);
+        ByteSource source = ByteSource.of(Bytes.of(body)).through(piece -> {
+            slow.beforeCall.accept(false); // A client can delay its body.
+            return piece;
+        });
+        return start(user, method, target, source, all);
     }
 
     /** Starts a request with a body of unknown length. */

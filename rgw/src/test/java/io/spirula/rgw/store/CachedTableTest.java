@@ -91,6 +91,11 @@ class CachedTableTest {
         }
 
         @Override
+        public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+            return table.scanVersions(fromRow, fromColumn, max);
+        }
+
+        @Override
         public CompletableFuture<Boolean> seal(TableSection section) {
             return table.seal(section);
         }

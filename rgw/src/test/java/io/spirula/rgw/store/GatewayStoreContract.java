@@ -591,4 +591,26 @@ public abstract class GatewayStoreContract {
         assertThat(page.entries()).isEmpty();
         assertThat(page.more()).isFalse();
     }
+
+    @Test
+    void pagesOfVersionsMergeBothSections() throws Exception {
+        List<String> all = List.of("61/", "61/01", "61/02", "61/03", "62/", "6200/", "63/", "63/01", "64/");
+        for (String place : all) {
+            String[] parts = place.split("/", -1);
+            put(
+                    hex(parts[0]),
+                    parts[1].isEmpty() ? CURRENT : new CellAddress(TableSection.VERSION, hex(parts[1])),
+                    Bytes.EMPTY);
+        }
+        for (int max : List.of(1, 2, 3, 100)) {
+            List<Entry> found = new ArrayList<>();
+            for (ScanPosition at = ScanPosition.start(TableSection.VERSION); at != null; ) {
+                VersionPage page = get(table.scanVersions(at.row(), at.column(), max));
+                found.addAll(page.entries()
+                        .subList(at.column().isEmpty() ? 0 : 1, page.entries().size()));
+                at = page.next();
+            }
+            assertThat(places(found)).isEqualTo(all);
+        }
+    }
 }

@@ -51,6 +51,9 @@ public final class SlowStore implements GatewayStore {
     /** True while the answers about counters wait. They are as old as the question. */
     public boolean holdsCounters;
 
+    /** Runs before each access to an entry or a blob. The argument is true if the call changes a table. */
+    public Consumer<Boolean> beforeCall = commits -> {};
+
     /** Runs before each scan of a table. */
     public Consumer<TableSection> beforeScan = section -> {};
 
@@ -89,6 +92,15 @@ public final class SlowStore implements GatewayStore {
         return CompletableFuture.failedFuture(new StoreException("the blob is damaged"));
     }
 
+    private <T> CompletableFuture<T> scanned(TableSection section, Supplier<CompletableFuture<T>> scan) {
+        beforeCall.accept(false);
+        beforeScan.accept(section);
+        scans++;
+        CompletableFuture<T> page = scan.get();
+        return call(
+                holdsPages, () -> failsPages ? CompletableFuture.failedFuture(new StoreException("no reply")) : page);
+    }
+
     private <T> CompletableFuture<T> call(boolean held, Supplier<CompletableFuture<T>> call) {
         if (!held) {
             return call.get();
@@ -114,6 +126,7 @@ public final class SlowStore implements GatewayStore {
         return new Table() {
             @Override
             public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
+                beforeCall.accept(false);
                 return failsReads.test(row)
                         ? CompletableFuture.failedFuture(new StoreException("no reply"))
                         : call(holdsReads.test(row), () -> table.read(row, cells));
@@ -121,17 +134,12 @@ public final class SlowStore implements GatewayStore {
 
             @Override
             public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
-                beforeScan.accept(section);
-
-                scans++;
-                CompletableFuture<Page> page = table.scan(section, fromRow, fromColumn, max);
-                return call(
-                        holdsPages,
-                        () -> failsPages ? CompletableFuture.failedFuture(new StoreException("no reply")) : page);
+                return scanned(section, () -> table.scan(section, fromRow, fromColumn, max));
             }
 
             @Override
             public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
+                beforeCall.accept(true);
                 if (isRepeated.test(change)) {
                     return table.commit(change).thenCompose(_ -> table.commit(change));
                 }
@@ -141,7 +149,14 @@ public final class SlowStore implements GatewayStore {
             }
 
             @Override
+            public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+                scans++; // It reads two sections.
+                return scanned(TableSection.VERSION, () -> table.scanVersions(fromRow, fromColumn, max));
+            }
+
+            @Override
             public CompletableFuture<Boolean> seal(TableSection section) {
+                beforeCall.accept(true);
                 return table.seal(section);
             }
 
@@ -159,17 +174,20 @@ public final class SlowStore implements GatewayStore {
         return new BlobStore() {
             @Override
             public CompletableFuture<Void> write(String id, long index, Bytes data) {
+                beforeCall.accept(false);
                 places.add(place);
                 return call(holdsBlobs, () -> blobs.write(id, index, data));
             }
 
             @Override
             public CompletableFuture<Bytes> read(String id, long index, int offset, int length) {
+                beforeCall.accept(false);
                 return isDamaged.test(id) ? damaged() : call(holdsBlobs, () -> blobs.read(id, index, offset, length));
             }
 
             @Override
             public CompletableFuture<Void> remove(String id, long pieces) {
+                beforeCall.accept(false);
                 return isDamaged.test(id) ? damaged() : blobs.remove(id, pieces);
             }
         };

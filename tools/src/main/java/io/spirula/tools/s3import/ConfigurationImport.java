@@ -34,8 +34,10 @@ import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.xml.XmlElement;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -70,6 +72,15 @@ final class ConfigurationImport {
             new Configuration("website", Website.DOCUMENT::put),
             new Configuration("requestPayment", RequestPayment.DOCUMENT::put),
             new Configuration("lifecycle", BucketLifecycle::put));
+
+    /** The configurations without which objects could be more exposed here than at the source. */
+    private static final Set<String> PROTECTING = Set.of(
+            VERSIONING,
+            OBJECT_LOCK,
+            "encryption",
+            Authorizer.PUBLIC_ACCESS_BLOCK,
+            Authorizer.POLICY,
+            Authorizer.OWNERSHIP_CONTROLS);
 
     /** The root elements of the configurations that refer to topics, buckets or users of the source. */
     private static final SortedMap<String, String> NOT_COPIED = new TreeMap<>(Map.of(
@@ -114,8 +125,7 @@ final class ConfigurationImport {
             try {
                 copy(configuration, reload(bucket));
             } catch (SourceException | S3Exception e) {
-                if (List.of(VERSIONING, OBJECT_LOCK, Authorizer.PUBLIC_ACCESS_BLOCK)
-                        .contains(configuration.name)) {
+                if (PROTECTING.contains(configuration.name)) {
                     throw SourceException.permanent(configuration.name + ": " + e.getMessage());
                 }
                 report.error(configuration.name, e.getMessage());
@@ -188,6 +198,11 @@ final class ConfigurationImport {
             case Authorizer.POLICY ->
                 text.replaceAll("(?<=\"arn:aws:s3:::)" + Pattern.quote(sourceBucket) + "(?=[/\"])", bucket.name());
             case OBJECT_LOCK -> text.contains(">Enabled<") ? text : "";
+            // radosgw 16 has another root element.
+            case Authorizer.PUBLIC_ACCESS_BLOCK ->
+                text.replace("BlockPublicAccessBlockConfiguration", "PublicAccessBlockConfiguration");
+            // SeaweedFS answers with an empty ownership if there is none.
+            case Authorizer.OWNERSHIP_CONTROLS -> text.matches("(?s).*<ObjectOwnership(/>|></).*") ? "" : text;
             case "requestPayment" -> text.contains(">Requester<") ? text : "";
             // MinIO adds the time of the last change.
             case "lifecycle" -> text.replaceAll("<ExpiryUpdatedAt>[^<]*</ExpiryUpdatedAt>", "");
@@ -202,7 +217,8 @@ final class ConfigurationImport {
                 XmlElement document = XmlElement.parse(Bytes.of(text), root);
                 if (name.equals("acl")
                         ? document.path("AccessControlList").all("Grant").size() > 1
-                        : !document.children().isEmpty()) {
+                        : document.children().stream()
+                                .anyMatch(child -> !child.children().isEmpty())) {
                     report.warning(name, "it is not imported, because it refers to things of the source");
                 }
             }
@@ -244,6 +260,7 @@ final class ConfigurationImport {
                 UserThrottle.NONE,
                 new RequestTarget(bucket.tenant(), bucket.name(), Bytes.EMPTY, null),
                 bucket,
-                null);
+                null,
+                new ArrayList<>());
     }
 }

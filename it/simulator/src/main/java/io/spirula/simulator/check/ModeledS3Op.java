@@ -29,6 +29,12 @@ public sealed interface ModeledS3Op extends ModeledOperation {
 
     record Delete(Bytes key) implements ModeledS3Op {}
 
+    /** A DeleteObject request with If-Match: *. */
+    record DeleteExisting(Bytes key) implements ModeledS3Op {}
+
+    /** A CopyObject request whose source is its target. It leaves the data as it is. */
+    record CopyOntoItself(Bytes key) implements ModeledS3Op {}
+
     /** A GetObject request. The state in its result contains only the requested key. */
     record Get(Bytes key) implements ModeledS3Op {}
 
@@ -50,6 +56,9 @@ public sealed interface ModeledS3Op extends ModeledOperation {
             when before.exists() ->
                 new Effect(before, found(g.key, before.omap().get(g.key)));
             case Get g -> new Effect(before, NO_BUCKET);
+            case CopyOntoItself c -> new Effect(before, Result.of(before.omap().containsKey(c.key) ? 200 : 404));
+            case DeleteExisting d ->
+                before.omap().containsKey(d.key) ? new Delete(d.key).on(before) : new Effect(before, Result.of(404));
             case Put p -> new Effect(before, Result.of(404));
             case Delete d -> new Effect(before, Result.of(404));
         };

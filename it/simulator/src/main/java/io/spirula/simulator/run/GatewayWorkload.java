@@ -371,13 +371,25 @@ final class GatewayWorkload {
         return AsyncLoop.each(targets, target -> {
             int id = board.nextOperation();
             target.history.begin(id, session.host().name(), new ModeledS3Op.Get(target.name()));
-            return session.client().send("GET", target.path()).thenAccept(answer -> {
+            return session.client().send("GET", target.path()).thenCompose(answer -> {
                 target.history.end(id, found(target, answer));
-                if (answer.status() == 200) {
-                    objects.put(target, Objects.requireNonNull(contents.get(answer.etag())));
-                }
+                return answer.status() != 200
+                        ? CompletableFuture.allOf()
+                        : asStored(session.client(), target, Objects.requireNonNull(contents.get(answer.etag())))
+                                .thenAccept(content -> objects.put(target, content));
             });
         });
+    }
+
+    /** Returns the content with its present parts, because a copy that rewrites the data joins them. */
+    private static CompletableFuture<ObjectContent> asStored(
+            S3Client client, WorkloadObject target, ObjectContent sent) {
+        return !sent.inParts
+                ? CompletableFuture.completedFuture(sent)
+                : client.send("HEAD", target.path() + "?partNumber=1")
+                        .thenApply(head -> head.headers().has("x-amz-mp-parts-count")
+                                ? sent
+                                : new ObjectContent(sent.etag, List.of(sent.body()), false));
     }
 
     private CompletableFuture<Void> compareLists(S3Client client, Map<WorkloadObject, ObjectContent> objects) {

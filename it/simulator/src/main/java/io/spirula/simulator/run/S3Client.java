@@ -1,11 +1,15 @@
 package io.spirula.simulator.run;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.EnumLookup;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.object.HttpTime;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -40,6 +44,16 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
         /** Returns the ETag in the response's headers, without quotes. */
         String etag() {
             return headers.get("etag", "").replace("\"", "");
+        }
+
+        /** Returns a copy's response with the status of the error that has followed an early status 200, if any. */
+        BufferedResponse withLateError() {
+            if (status != 200 || !body.utf8().contains("<Error>")) {
+                return this;
+            }
+            String code = xml("Error").required("Code");
+            S3Error error = requireNonNull(EnumLookup.find(S3Error.values(), S3Error::code, code));
+            return new BufferedResponse(error.status(), headers, body);
         }
 
         XmlElement xml(String root) {

@@ -176,7 +176,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
 
     @Override
     void act() {
-        int kind = random.nextInt(20);
+        int kind = random.nextInt(24);
         WorkloadObject target = work.targets.get(random.nextInt(work.targets.size()));
         if (running == null
                 || inProgress >= MOST_IN_PROGRESS + (downloading ? 1 : 0)
@@ -195,8 +195,33 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
             request(target, new ModeledS3Op.Delete(target.name()), () -> client().send("DELETE", target.path()));
         } else if (kind < 18) {
             list(target.bucket(), random.nextBoolean());
-        } else {
+        } else if (kind < 20) {
             upload(target);
+        } else if (kind == 20) {
+            request(
+                    target,
+                    new ModeledS3Op.DeleteExisting(target.name()),
+                    () -> client().send("DELETE", target.path(), Bytes.EMPTY, "if-match", "*"));
+        } else {
+            copyOntoItself(target);
+        }
+    }
+
+    /**
+     * Replaces an object's metadata, which keeps its blobs, or sets its storage class, which rewrites them. Half of the
+     * copies race with an upload.
+     */
+    private void copyOntoItself(WorkloadObject target) {
+        String[] headers = random.nextBoolean()
+                ? new String[] {"x-amz-copy-source", target.path(), "x-amz-metadata-directive", "REPLACE"}
+                : new String[] {"x-amz-copy-source", target.path(), "x-amz-storage-class", "STANDARD"};
+        request(
+                target,
+                new ModeledS3Op.CopyOntoItself(target.name()),
+                () -> client().send("PUT", target.path(), Bytes.EMPTY, headers)
+                        .thenApply(BufferedResponse::withLateError));
+        if (random.nextBoolean() && target.history().inFlight() < MOST_ON_AN_OBJECT) {
+            put(target, false);
         }
     }
 

@@ -11,6 +11,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.VersionPage;
 import io.spirula.simulator.SimHost;
 import java.time.Duration;
 import java.util.Collection;
@@ -94,6 +95,11 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
             @Override
             public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
                 return call(change.putsValues(), () -> table.commit(change));
+            }
+
+            @Override
+            public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+                return call(false, () -> table.scanVersions(fromRow, fromColumn, Math.min(max, zone.pageEntries)));
             }
 
             @Override

@@ -13,7 +13,9 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +80,12 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
                         ObjectAttributeNames.ENCRYPTION, kind,
                         ObjectAttributeNames.ENCRYPTION_KEY_ID, keyId,
                         ObjectAttributeNames.ENCRYPTION_KEY, wrapped.hex()));
+    }
+
+    /** Returns whether a version's data key is wrapped by the same key as this one, or neither is encrypted. */
+    public boolean hasMasterKeyOf(ObjectVersion version) {
+        return Stream.of(ObjectAttributeNames.ENCRYPTION, ObjectAttributeNames.ENCRYPTION_KEY_ID)
+                .allMatch(name -> Objects.equals(attributes.get(name), version.attribute(name)));
     }
 
     /** Returns whether the headers of a request ask for an encryption. */

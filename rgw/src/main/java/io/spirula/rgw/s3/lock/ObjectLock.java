@@ -97,8 +97,12 @@ public final class ObjectLock {
 
     /** Returns whether the request sets x-amz-bypass-governance-retention and the caller is allowed to bypass. */
     public static boolean bypass(RequestContext call) {
-        return "true".equalsIgnoreCase(call.headers().get("x-amz-bypass-governance-retention"))
+        boolean bypasses = "true".equalsIgnoreCase(call.headers().get("x-amz-bypass-governance-retention"))
                 && call.access().isAllowed(call, Action.BYPASS_GOVERNANCE_RETENTION);
+        if (bypasses) {
+            call.authorizations().add(changed -> call.access().require(changed, Action.BYPASS_GOVERNANCE_RETENTION));
+        }
+        return bypasses;
     }
 
     /** Fails with AccessDenied if a lock forbids to delete a version. */

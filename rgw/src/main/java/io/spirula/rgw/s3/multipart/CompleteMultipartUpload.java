@@ -13,6 +13,7 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
@@ -22,6 +23,7 @@ import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.WriteConditions;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
@@ -45,7 +47,7 @@ public final class CompleteMultipartUpload implements S3Operation {
             MultipartUploads uploads = call.objects().uploads();
             return uploads.find(call.key(), id)
                     .thenCompose(upload -> complete(call, uploads, upload, named))
-                    .exceptionallyCompose(error -> alreadyDone(call, id, Futures.cause(error)))
+                    .exceptionallyCompose(error -> alreadyDone(call, id, named, Futures.cause(error)))
                     .thenApply(version -> respond(call, version));
         });
     }
@@ -153,16 +155,32 @@ public final class CompleteMultipartUpload implements S3Operation {
         return parts;
     }
 
-    /** Makes retries idempotent: on NoSuchUpload, returns the current object version if this upload created it. */
-    private static CompletableFuture<ObjectVersion> alreadyDone(RequestContext call, String id, Throwable error) {
+    /**
+     * Makes retries idempotent: on NoSuchUpload, returns the current object version if a request with the same upload
+     * and parts created it.
+     */
+    private static CompletableFuture<ObjectVersion> alreadyDone(
+            RequestContext call, String id, List<RequestedPart> named, Throwable error) {
         if (!(error instanceof S3Exception s3) || s3.error() != S3Error.NO_SUCH_UPLOAD) {
             return CompletableFuture.failedFuture(error);
         }
-        return call.objects().find(call.key(), null).thenApply(current -> {
+        return call.objects().find(call.key(), null).thenCompose(current -> {
             if (current == null || !id.equals(current.attribute(ObjectAttributeNames.UPLOAD))) {
                 throw s3;
             }
-            return current;
+            return call.objects()
+                    .parts(call.key(), current)
+                    .exceptionallyCompose(
+                            FutureFailures.on(VersionReplacedException.class, () -> CompletableFuture.failedFuture(s3)))
+                    .thenApply(parts -> {
+                        if (!parts.stream()
+                                .map(UploadedPart::etag)
+                                .toList()
+                                .equals(named.stream().map(RequestedPart::etag).toList())) {
+                            throw s3;
+                        }
+                        return current;
+                    });
         });
     }
 

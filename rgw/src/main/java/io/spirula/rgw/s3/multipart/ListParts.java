@@ -41,7 +41,9 @@ public final class ListParts implements S3Operation {
             if (!call.access().isAllowed(call, Action.LIST_MULTIPART_UPLOAD_PARTS, acl)) {
                 throw call.access().denied(call, Action.LIST_MULTIPART_UPLOAD_PARTS);
             }
-            CompletableFuture<MultipartUploads.PartPage> parts = uploads.parts(call.key(), id, after, max);
+            // The end of the upload removes its parts, which must not look as if they had never arrived.
+            CompletableFuture<MultipartUploads.PartPage> parts = uploads.parts(call.key(), id, after, max)
+                    .thenCompose(page -> uploads.find(call.key(), id).thenApply(_ -> page));
             List<String> users = List.of(upload.owner(), upload.initiator());
             return parts.thenCombine(OwnerDisplayNames.find(call.users(), users), (page, owners) -> {
                 XmlWriter xml = XmlWriter.s3("ListPartsResult")

@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
@@ -16,6 +17,7 @@ import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.xml.XmlWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +37,9 @@ public final class CopyObject implements S3Operation {
         return CopySource.find(call).thenCompose(source -> {
             ObjectVersion original = source.version();
             ChecksumAlgorithm checksum = requested != null ? requested : compositeAlgorithm(original);
-            boolean onItself = source.bucket().id().equals(call.bucket().id())
-                    && source.key().equals(call.key())
-                    && source.versionId() == null;
+            boolean hasSameKey = source.bucket().id().equals(call.bucket().id())
+                    && source.key().equals(call.key());
+            boolean onItself = hasSameKey && source.versionId() == null;
             if (onItself
                     && !replace
                     && !headers.has("x-amz-storage-class")
@@ -54,12 +56,19 @@ public final class CopyObject implements S3Operation {
                     call.access().requireNotDeniedForVersion(read.with(original), Action.GET_OBJECT_TAGGING);
                 }
             }
+            boolean keepsData = onItself && replace && changesOnlyMetadata(call, object, original, requested);
             original.attributes().forEach((name, value) -> {
-                if (name.startsWith(ObjectAttributeNames.CHECKSUM) && checksum == null
+                if (name.startsWith(ObjectAttributeNames.CHECKSUM) && (checksum == null || keepsData)
                         || name.equals(ObjectAttributeNames.TAGS) && !replaceTags) {
                     attributes.putIfAbsent(name, value);
                 }
             });
+            if (keepsData) {
+                return replaceMetadata(call, object, original, attributes)
+                        .thenApply(version -> respond(call, source, version));
+            }
+            // Otherwise the old data would replace a write of the key that was acknowledged meanwhile.
+            BucketObjects target = hasSameKey ? call.objects().requiring(source::requireUnchanged) : call.objects();
             return source.read(call, 0, original.size(), checksum, body -> {
                 call.keepAlive().start(source.responseHeaders(attributes));
                 NewObjectMetadata draft = new NewObjectMetadata(
@@ -74,11 +83,37 @@ public final class CopyObject implements S3Operation {
                         },
                         original.etag(),
                         object.encryption().key());
-                return call.objects()
-                        .put(call.key(), draft, body, WriteConditions.of(call))
+                return target.put(call.key(), draft, body, WriteConditions.of(call))
                         .thenApply(version -> respond(call, source, version));
             });
         });
+    }
+
+    /** Returns whether a copy onto itself overwrites its source with data that would be stored in the same way. */
+    private static boolean changesOnlyMetadata(
+            RequestContext call,
+            NewObjectSettings object,
+            ObjectVersion original,
+            @Nullable ChecksumAlgorithm requested) {
+        return original.isNull()
+                && call.bucket().versioning() != Versioning.ENABLED
+                && original.storageClass().equals(StorageClasses.of(call))
+                && object.encryption().hasMasterKeyOf(original)
+                && (requested == null
+                        || compositeAlgorithm(original) == null
+                                && ChecksumHeaders.of(original).containsKey(requested.name()));
+    }
+
+    private static CompletableFuture<ObjectVersion> replaceMetadata(
+            RequestContext call, NewObjectSettings object, ObjectVersion original, Map<String, String> attributes) {
+        call.checkSize(original.size());
+        for (String ofData : List.of(ObjectAttributeNames.ENCRYPTION_KEY, ObjectAttributeNames.PARTS)) {
+            attributes.compute(ofData, (name, _) -> original.attribute(name));
+        }
+        NewObjectMetadata draft = object.draft(call, original.size(), _ -> attributes);
+        return ServerSideEncryption.ofSource(call, original) // The sender must have the key, as for any other copy.
+                .thenCompose(
+                        _ -> call.objects().replaceMetadata(call.key(), original, draft, WriteConditions.of(call)));
     }
 
     private static Response respond(RequestContext call, CopySource source, ObjectVersion version) {

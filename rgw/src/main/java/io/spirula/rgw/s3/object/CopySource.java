@@ -11,6 +11,7 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.Action;
@@ -64,6 +65,15 @@ public record CopySource(
                 .thenApply(data -> new ChecksummedBody(data, new Headers(), new Headers(), algorithms))
                 .thenCompose(
                         body -> FutureFailures.attempt(() -> use.apply(body)).whenComplete((_, _) -> body.close()));
+    }
+
+    /** Fails with {@link VersionReplacedException} if the header now names another version, or other metadata. */
+    CompletableFuture<Void> requireUnchanged() {
+        return objects.find(key, versionId).thenAccept(now -> {
+            if (!version.equals(now)) {
+                throw new VersionReplacedException();
+            }
+        });
     }
 
     /** Finds the source, and checks that the sender may read it and that the copy's conditions hold. */

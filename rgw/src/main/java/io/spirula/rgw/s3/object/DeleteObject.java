@@ -87,8 +87,8 @@ public final class DeleteObject implements S3Operation {
     }
 
     /**
-     * Deletes the object or version that a request addresses. A conditional delete of a missing object succeeds without
-     * effect, as in Ceph.
+     * Deletes the object or version that a request addresses. As on Amazon S3, If-Match needs an object, so that only
+     * one of several such requests succeeds. With the other conditions, a missing object is a success without effect.
      */
     public static CompletableFuture<DeleteResult> delete(RequestContext call, Conditions conditions) {
         PutObject.checkKey(call.key());
@@ -98,13 +98,18 @@ public final class DeleteObject implements S3Operation {
                 .delete(call.key(), call.versionId(), call.userId(), version -> {
                     call.access().requireNotDeniedByTags(call, Action.DELETE_OBJECT, version);
                     conditions.check(version);
+                    S3Error.PRECONDITION_FAILED.throwIf(conditions.match != null
+                            && call.versionId() == null
+                            && version != null
+                            && version.deleteMarker());
                     if (call.versionId() != null) {
                         ObjectLock.checkDelete(version, now, bypass);
                     }
                 })
-                .exceptionallyCompose(
-                        error -> Futures.cause(error) instanceof S3Exception e && e.error() == S3Error.NO_SUCH_KEY
-                                ? CompletableFuture.completedFuture(new DeleteResult(null, null))
-                                : CompletableFuture.failedFuture(error));
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof S3Exception e
+                                && e.error() == S3Error.NO_SUCH_KEY
+                                && conditions.match == null
+                        ? CompletableFuture.completedFuture(new DeleteResult(null, null))
+                        : CompletableFuture.failedFuture(error));
     }
 }

@@ -10,6 +10,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.VersionPage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -145,10 +146,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
         return store.readers.run(() -> {
             PageBuilder page = new PageBuilder(max);
             store.db.scan(first, end, page::add);
-            if (page.entries.isEmpty()) {
-                requireTable(store.db.find(keys.table()));
-            }
-            return new Page(page.entries, page.more);
+            return page.page();
         });
     }
 
@@ -163,6 +161,13 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             this.max = max;
         }
 
+        Page page() {
+            if (entries.isEmpty()) {
+                requireTable(store.db.find(keys.table()));
+            }
+            return new Page(entries, more);
+        }
+
         /** Adds an entry. Returns false if the page is full. */
         boolean add(Bytes key, Bytes value) {
             more = entries.size() == max || bytes >= PAGE_BYTES;
@@ -172,6 +177,24 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             }
             return !more;
         }
+    }
+
+    @Override
+    public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+        return store.readers.run(() -> {
+            PageBuilder current = new PageBuilder(max);
+            PageBuilder noncurrent = new PageBuilder(max);
+            store.db.scanAtomically(List.of(
+                    new MetadataDatabase.RangeScan(
+                            keys.entry(fromRow, new CellAddress(TableSection.CURRENT)),
+                            keys.sectionEnd(TableSection.CURRENT),
+                            current::add),
+                    new MetadataDatabase.RangeScan(
+                            keys.entry(fromRow, new CellAddress(TableSection.VERSION, fromColumn)),
+                            keys.sectionEnd(TableSection.VERSION),
+                            noncurrent::add)));
+            return VersionPage.of(current.page(), noncurrent.page(), null);
+        });
     }
 
     @Override

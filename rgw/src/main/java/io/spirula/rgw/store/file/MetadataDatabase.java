@@ -417,9 +417,30 @@ final class MetadataDatabase implements AutoCloseable {
      * @return whether the scan has reached the end of the range
      */
     boolean scan(Bytes first, Bytes last, BiPredicate<Bytes, Bytes> visitor) {
-        return access(db -> {
+        return access(db -> new RangeScan(first, last, visitor).run(db, null));
+    }
+
+    /** Runs several scans on one snapshot of the database. */
+    void scanAtomically(List<RangeScan> scans) {
+        access(db -> {
+            Snapshot snapshot = db.getSnapshot();
+            try {
+                for (RangeScan scan : scans) {
+                    scan.run(db, snapshot);
+                }
+                return true;
+            } finally {
+                db.releaseSnapshot(snapshot);
+            }
+        });
+    }
+
+    /** The arguments of a {@link #scan}. */
+    record RangeScan(Bytes first, Bytes last, BiPredicate<Bytes, Bytes> visitor) {
+        private boolean run(RocksDB db, @Nullable Snapshot snapshot) throws RocksDBException {
             try (Slice end = new Slice(last.toReadOnlyArray());
-                    ReadOptions range = new ReadOptions().setIterateUpperBound(end);
+                    ReadOptions range =
+                            new ReadOptions().setIterateUpperBound(end).setSnapshot(snapshot);
                     RocksIterator at = db.newIterator(range)) {
                 at.seek(first.toReadOnlyArray());
                 while (at.isValid() && visitor.test(Bytes.wrap(at.key()), Bytes.wrap(at.value()))) {
@@ -428,7 +449,7 @@ final class MetadataDatabase implements AutoCloseable {
                 at.status();
                 return !at.isValid();
             }
-        });
+        }
     }
 
     /**

@@ -54,17 +54,21 @@ record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
     }
 
     @Override
-    public CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max) {
+    public CompletableFuture<List<Page>> list(Bytes object, List<PageRequest> requests) {
         ReadOperation op = new ReadOperation();
         Step<Map<Bytes, Bytes>> state = op.omapValues(List.of(OmapKeys.STATE));
-        Step<RadosInternals.OmapPairs> page = RadosInternals.omapPairs(op, after, prefix, Math.min(max, MAX_ENTRIES));
+        List<Step<RadosInternals.OmapPairs>> pages = new ArrayList<>();
+        for (PageRequest wanted : requests) {
+            pages.add(
+                    RadosInternals.omapPairs(op, wanted.after(), wanted.prefix(), Math.min(wanted.max(), MAX_ENTRIES)));
+        }
         return read(object, op, result -> {
-            RadosInternals.OmapPairs found = result.get(page);
-            return new Page(
-                    stateIn(result.get(state)),
-                    found.pairs(),
-                    found.more(),
-                    new RadosObjectRevision(io, object, result.version()));
+            ShardState shard = stateIn(result.get(state));
+            TableRevision revision = new RadosObjectRevision(io, object, result.version());
+            return pages.stream()
+                    .map(result::get)
+                    .map(found -> new Page(shard, found.pairs(), found.more(), revision))
+                    .toList();
         });
     }
 

@@ -7,10 +7,12 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.VersionPage;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -112,6 +114,36 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
                                 ? new Page(page.entries(), false).upTo(lastRow)
                                 : page;
                     });
+        });
+    }
+
+    @Override
+    public CompletableFuture<VersionPage> scanVersions(Bytes fromRow, Bytes fromColumn, int max) {
+        return context.call(() -> {
+            ShardMap shards = map.get();
+            var current = new TableScan(
+                    TableSection.CURRENT, fromRow, Bytes.EMPTY, max, shards.entryBytes.get(TableSection.CURRENT));
+            var noncurrent = new TableScan(
+                    TableSection.VERSION, fromRow, fromColumn, max, shards.entryBytes.get(TableSection.VERSION));
+            List<ShardOmapStore.PageRequest> requests = List.of(current.request(), noncurrent.request());
+            return onShard(
+                    shards,
+                    fromRow,
+                    shard -> shards.objects().list(shard.object, requests).thenApply(pages -> {
+                        ShardState state = pages.getFirst().state();
+                        context.resharder().recordState(shards, shard, state);
+                        if (!state.serves(fromRow, shards.table)) {
+                            return AttemptOutcome.again();
+                        }
+                        ShardState.ShardRef next = state.next();
+                        VersionPage page = VersionPage.of(
+                                current.resultInShard(pages.getFirst()),
+                                noncurrent.resultInShard(pages.getLast()),
+                                next == null ? null : next.row());
+                        shards.entryBytes.put(TableSection.CURRENT, current.entryBytes());
+                        shards.entryBytes.put(TableSection.VERSION, noncurrent.entryBytes());
+                        return AttemptOutcome.done(page);
+                    }));
         });
     }
 

@@ -42,7 +42,15 @@ interface ShardOmapStore {
     }
 
     /** Reads the pairs after the key {@code after} that start with {@code prefix}, up to {@link #MAX_ENTRIES}. */
-    CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max);
+    default CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max) {
+        return list(object, List.of(new PageRequest(after, prefix, max))).thenApply(List::getFirst);
+    }
+
+    /** Reads several pages in one operation. */
+    CompletableFuture<List<Page>> list(Bytes object, List<PageRequest> requests);
+
+    /** A request for up to {@code max} pairs after the key {@code after} that start with {@code prefix}. */
+    record PageRequest(Bytes after, Bytes prefix, int max) {}
 
     /**
      * Passes all pairs that start with {@code prefix} to a visitor, page by page. Returns the state on the last page.

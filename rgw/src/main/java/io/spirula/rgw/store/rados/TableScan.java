@@ -105,4 +105,15 @@ final class TableScan {
     Table.Page result() {
         return new Table.Page(entries, more, revisions);
     }
+
+    /** Returns the omap read with which the scan continues. */
+    ShardOmapStore.PageRequest request() {
+        return new ShardOmapStore.PageRequest(after, prefix(), wanted());
+    }
+
+    /** Returns the result of a single omap read, as if the section ended with that shard. */
+    Table.Page resultInShard(ShardOmapStore.Page page) {
+        add(page);
+        return new Table.Page(entries, more && page.state().covers(row));
+    }
 }

@@ -177,4 +177,62 @@ class CopyTest {
                 s3.send("PUT", "/bucket/copy", "x-amz-copy-source", "public/key", "x-amz-request-payer", "requester");
         assertThat(agreed.status()).isEqualTo(200);
     }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void aCopyThatChangesOnlyMetadataMovesNoData(boolean hasParts, boolean isEncrypted) {
+        if (isEncrypted) {
+            s3.sendAs(
+                    "alice",
+                    "PUT",
+                    "/bucket?encryption",
+                    "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256"
+                            + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>");
+        }
+        s3.sendAs("alice", "PUT", "/bucket/copy", DATA);
+        if (hasParts) {
+            String upload = startUpload();
+            assertThat(complete(upload, 1, putPart(upload, 1, DATA)).status()).isEqualTo(200);
+        }
+        s3.slow.places.clear();
+        s3.send(
+                "PUT",
+                "/bucket/copy",
+                SOURCE,
+                "/bucket/copy",
+                "x-amz-metadata-directive",
+                "REPLACE",
+                "x-amz-meta-a",
+                "b");
+        assertThat(s3.slow.places).isEmpty();
+        s3.gateway.garbageCollector().collect(true).join();
+        S3Fixture.Answer read = s3.send("GET", "/bucket/copy");
+        assertThat(read.headers().get("x-amz-meta-a")).isEqualTo("b");
+        assertThat(read.body()).isEqualTo(DATA);
+    }
+
+    @Test
+    void aCompletionWithOtherPartsIsNoRetry() {
+        String upload = startUpload();
+        String one = putPart(upload, 1, "one");
+        String two = putPart(upload, 2, "two");
+        assertThat(complete(upload, 1, one).status()).isEqualTo(200);
+        assertThat(complete(upload, 2, two).code()).isEqualTo("NoSuchUpload");
+        assertThat(complete(upload, 1, one).status()).isEqualTo(200);
+    }
+
+    private String putPart(String upload, int number, String data) {
+        return s3.sendAs("alice", "PUT", upload + "&partNumber=" + number, data)
+                .headers()
+                .get("etag", "");
+    }
+
+    private S3Fixture.Answer complete(String upload, int number, String etag) {
+        return s3.sendAs(
+                "alice",
+                "POST",
+                upload,
+                "<CompleteMultipartUpload><Part><PartNumber>" + number + "</PartNumber><ETag>" + etag
+                        + "</ETag></Part></CompleteMultipartUpload>");
+    }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.store.RowCompareAndSet;
-import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
@@ -242,13 +241,10 @@ class RadosTableTest extends TableSimulation {
                 .isEqualTo(new Table.Page(List.of(), false));
         assertThat(gateway.access.requests).isOne();
 
-        SectionScanner current = new SectionScanner(gateway.table, TableSection.CURRENT, row, 10);
-        get(current.peek());
-        SectionScanner older = new SectionScanner(gateway.table, TableSection.VERSION, row, 10);
         gateway.access.requests = 0;
-        assertThat(get(older.peekBehind(current))).isNull();
-        assertThat(get(older.peekBehind(current))).isNull();
-        assertThat(gateway.access.requests).isEqualTo(2);
+        assertThat(get(gateway.table.scanVersions(row, Bytes.EMPTY, 10)).entries())
+                .isNotEmpty();
+        assertThat(gateway.access.requests).isOne();
     }
 
     @Test

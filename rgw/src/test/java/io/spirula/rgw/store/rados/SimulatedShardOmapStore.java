@@ -133,24 +133,28 @@ final class SimulatedShardOmapStore implements ShardOmapStore {
     }
 
     @Override
-    public CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max) {
-        return request(() -> {
-            NavigableMap<Bytes, Bytes> omap = omap(object);
-            List<Map.Entry<Bytes, Bytes>> found = new ArrayList<>();
-            boolean more = false;
-            for (Map.Entry<Bytes, Bytes> e : omap.tailMap(after, false).entrySet()) {
-                if (e.getKey().compareTo(prefix) >= 0) {
-                    more = e.getKey().startsWith(prefix);
-                    if (!more || found.size() == max) {
-                        break;
-                    }
-                    found.add(Map.entry(e.getKey(), e.getValue()));
-                    more = false;
+    public CompletableFuture<List<Page>> list(Bytes object, List<PageRequest> wanted) {
+        return request(() -> wanted.stream()
+                .map(w -> page(object, w.after(), w.prefix(), w.max()))
+                .toList());
+    }
+
+    private Page page(Bytes object, Bytes after, Bytes prefix, int max) {
+        NavigableMap<Bytes, Bytes> omap = omap(object);
+        List<Map.Entry<Bytes, Bytes>> found = new ArrayList<>();
+        boolean more = false;
+        for (Map.Entry<Bytes, Bytes> e : omap.tailMap(after, false).entrySet()) {
+            if (e.getKey().compareTo(prefix) >= 0) {
+                more = e.getKey().startsWith(prefix);
+                if (!more || found.size() == max) {
+                    break;
                 }
+                found.add(Map.entry(e.getKey(), e.getValue()));
+                more = false;
             }
-            NavigableMap<Bytes, Bytes> read = new TreeMap<>(omap);
-            return new Page(state(omap), found, more, () -> request(() -> read.equals(objects.get(object))));
-        });
+        }
+        NavigableMap<Bytes, Bytes> read = new TreeMap<>(omap);
+        return new Page(state(omap), found, more, () -> request(() -> read.equals(objects.get(object))));
     }
 
     @Override
