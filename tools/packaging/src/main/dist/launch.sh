@@ -39,7 +39,11 @@ case $cache in # These two run imports, which by default could reuse only five o
   radosgw-admin | radosgw-standalone) options="$options -Dhttp.maxConnections=65" ;;
 esac
 export ROCKSDB_MUSL_LIBC=false # lib/native is for glibc. RocksDB would start a shell to find that out.
-lazy="-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:Tier3InvocationThreshold=1500"
+# By default, AOT caches have machine code for the builder's processor, which JDK 25 also runs on an older one.
+options="$options -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
+# Any release of the JDK may drop a tuning option. JDK 26 has no Tier0ProfileDelayFactor.
+[ "$jdk_version" = 25 ] || options="$options -XX:+IgnoreUnrecognizedVMOptions"
+lazy="-XX:-AOTReplayTraining -XX:Tier3InvocationThreshold=1500"
 lazy="$lazy -XX:Tier3MinInvocationThreshold=700 -XX:Tier3CompileThreshold=8000"
 case $kind in
   short) # Leaves out what pays only in a long-lived process: the native transport and generated accessors.
@@ -66,7 +70,7 @@ case $kind in
     # Inlining only small methods halves the compiler's time, and costs a warmed-up daemon little.
     options="$options -XX:FreqInlineSize=80 -XX:InlineSmallCode=1600 -XX:MaxInlineLevel=12"
     # By default, a method that was cold while the AOT cache was trained stays unoptimized for 50,000 calls or more.
-    options="$options -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=2 -XX:Tier2ProfileDelayFactor=10"
+    options="$options -XX:Tier0ProfileDelayFactor=2 -XX:Tier2ProfileDelayFactor=10"
     # The JVM's fatal error log becomes a crash report. A service can write neither to / nor to a /tmp that outlasts it.
     options="$options -XX:+CrashOnOutOfMemoryError"
     [ ! -w /var/lib/ceph/crash ] || options="$options -XX:ErrorFile=/var/lib/ceph/crash/hs_err_pid%p.log"

@@ -262,4 +262,19 @@ class LaunchScriptTest {
         assertThat(process.waitFor()).as(flags).isZero();
         assertThat(flags).containsPattern(" MaxHeapSize += " + (heapMib << 20) + " ");
     }
+
+    @Test
+    void aotCachesNeitherGetNorProvideMachineCode() throws Exception {
+        for (String kind : List.of("short", "client", "daemon")) {
+            assertThat(launch(kind, true)).contains("-XX:-AOTAdapterCaching");
+            assertThat(launch(kind, false)).contains("-XX:-AOTAdapterCaching");
+        }
+    }
+
+    @Test
+    void onlyANewerJdkMayLackAnOption() throws Exception {
+        assertThat(launch("daemon", false)).doesNotContain("-XX:+IgnoreUnrecognizedVMOptions");
+        useJdk("26");
+        assertThat(launch("daemon", false)).contains("-XX:+IgnoreUnrecognizedVMOptions");
+    }
 }
