@@ -5,9 +5,9 @@ import static io.spirula.common.message.cephfs.CapBits.FILE_BUFFER;
 import static io.spirula.common.message.cephfs.CapBits.FILE_READ;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientCaps;
-import io.spirula.mds.Invariant;
 import io.spirula.mds.data.PurgeQueue;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;

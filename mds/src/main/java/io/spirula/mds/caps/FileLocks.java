@@ -1,9 +1,9 @@
 package io.spirula.mds.caps;
 
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.Invariant;
 import io.spirula.mds.state.CephxKeyResourceUsage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.Invariant;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.SnapRealms;
 import io.spirula.mds.store.AsyncForEach;

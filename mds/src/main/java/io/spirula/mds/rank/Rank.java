@@ -1,6 +1,7 @@
 package io.spirula.mds.rank;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
 import io.spirula.common.message.Message;
@@ -18,7 +19,6 @@ import io.spirula.common.message.mon.MdsHealthMetric;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.Connection;
-import io.spirula.mds.Invariant;
 import io.spirula.mds.caps.CapMigrationNotifier;
 import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.data.SnapshotPurge;

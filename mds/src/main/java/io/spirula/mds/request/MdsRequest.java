@@ -1,13 +1,13 @@
 package io.spirula.mds.request;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.Invariant;
 import io.spirula.mds.caps.CapCompatibilityRules;
 import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.caps.CoherenceServices;

@@ -1,7 +1,7 @@
 package io.spirula.mds.state;
 
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.cephfs.CapBits;
-import io.spirula.mds.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.spirula.mds.state;
 
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.common.msgr.Connection;
-import io.spirula.mds.Invariant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

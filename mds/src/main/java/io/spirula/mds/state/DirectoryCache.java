@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
-import io.spirula.mds.Invariant;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.mds.store.KeyFingerprints;
 import java.util.ArrayList;
 import java.util.Collections;

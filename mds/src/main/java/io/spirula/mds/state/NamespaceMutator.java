@@ -3,10 +3,10 @@ package io.spirula.mds.state;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.RecursiveStats;
-import io.spirula.mds.Invariant;
 import io.spirula.mds.store.InodeNumberTables;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.OmapTable;

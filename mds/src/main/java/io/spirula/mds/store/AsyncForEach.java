@@ -1,6 +1,6 @@
 package io.spirula.mds.store;
 
-import io.spirula.mds.Invariant;
+import io.spirula.common.invariant.Invariant;
 import java.util.Iterator;
 import java.util.function.BiConsumer;
 

@@ -2,6 +2,7 @@ package io.spirula.mon.paxos;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.ArrayList;
@@ -141,12 +142,19 @@ public final class Paxos {
     }
 
     void remember(PersistentPaxosState next) {
+        Invariant.check(next.acceptedPn() >= record.acceptedPn(), "no promise is taken back", next.acceptedPn());
+        Invariant.check(
+                next.lastCommitted() == record.lastCommitted(),
+                "only the store tells what is committed",
+                next.lastCommitted());
         record = next;
     }
 
     /** Reads the persistent state of Paxos again after a commit. */
     void committed() {
         PersistentPaxosState stored = PersistentPaxosState.load(store);
+        Invariant.check(
+                stored.lastCommitted() >= record.lastCommitted(), "no commit is undone", stored.lastCommitted());
         record = new PersistentPaxosState(
                 stored.firstCommitted(),
                 stored.lastCommitted(),

@@ -1,6 +1,7 @@
 package io.spirula.mon.paxos;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.mon.paxos.PaxosEvent.TimeoutKind;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.ArrayList;
@@ -129,6 +130,11 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
 
     private List<PaxosEffect> begin(PaxosPhase.LeaderState lead, Bytes value, boolean previous) {
         long version = record().lastCommitted() + 1;
+        Invariant.check(lead.pn() >= record().acceptedPn(), "a leader keeps its own promise", lead.pn());
+        Invariant.check(
+                previous || record().uncommitted() == null,
+                "a new value never replaces one that may be committed",
+                version);
         paxos.become(new PaxosPhase.Updating(lead, version, value, new TreeSet<>(), previous));
         paxos.remember(record().accepting(new PersistentPaxosState.UncommittedValue(version, lead.pn(), value)));
         List<PaxosEffect> effects = new ArrayList<>();
@@ -176,6 +182,12 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
     }
 
     private List<PaxosEffect> commit(PaxosPhase.Updating u) {
+        Invariant.check(
+                u.version() == record().lastCommitted() + 1, "versions are committed without a gap", u.version());
+        Invariant.check(
+                2 * u.lead().quorum().size() > u.lead().leases().monitors(),
+                "only a majority commits",
+                u.lead().quorum());
         paxos.become(new PaxosPhase.WritingCommit(u.lead(), u.version(), u.value(), u.previous()));
         StoreTransaction commit = new StoreTransaction();
         if (record().firstCommitted() == 0) {

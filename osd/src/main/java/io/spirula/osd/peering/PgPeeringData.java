@@ -2,6 +2,7 @@ package io.spirula.osd.peering;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdPgInfo2;
 import io.spirula.common.message.pg.OsdPgLog;
@@ -402,6 +403,12 @@ final class PgPeeringData {
 
     void persist(Transaction transaction) {
         if (infoDirty) {
+            Invariant.check(log.tail().compareTo(log.head()) <= 0, "a PG log's tail is not after its head", pg);
+            Invariant.check(info.lastUpdate().equals(log.head()), "last_update is the head of the PG log", pg);
+            Invariant.check(
+                    info.lastComplete().compareTo(info.lastUpdate()) <= 0,
+                    "last_complete is not after last_update",
+                    pg);
             putInfo(meta, info, past, map.epoch());
             notedEpoch = map.epoch();
             infoDirty = false;

@@ -3,6 +3,7 @@ package io.spirula.osd.store.extent;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.kv.ChecksummedValues;
 import io.spirula.osd.store.kv.ColumnFamily;
@@ -52,6 +53,20 @@ record ExtentMapShard(List<BlockExtent> extents, boolean isDecoded) {
 
     ExtentMapShard(List<BlockExtent> extents) {
         this(extents, false);
+        int end = 0;
+        for (BlockExtent extent : extents) {
+            Invariant.check(
+                    extent.first() >= end && extent.blocks() > 0,
+                    "extents are ordered, disjoint and not empty",
+                    extents);
+            Invariant.check(
+                    !extent.isPlain() || extent.sums().length == extent.blocks(), "each block has a checksum", extent);
+            end = extent.end();
+        }
+        Invariant.check(
+                end == 0 || extents.getFirst().first() / BLOCKS == (end - 1) / BLOCKS,
+                "extents lie within their shard",
+                extents);
     }
 
     boolean isEmpty() {

@@ -1,6 +1,7 @@
 package io.spirula.osd.store.journal;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.invariant.Invariant;
 import io.spirula.osd.store.disk.BlockFile;
 import java.io.EOFException;
 import java.io.IOException;
@@ -73,6 +74,9 @@ public final class Journal {
     private final List<BlockFile> files;
     private final ByteBuffer buffer = BlockFile.buffer(BUFFER);
     private Position end;
+
+    /** Whether an append has begun and not ended. After a failure, the file may have a part of its record. */
+    private boolean isAppending;
 
     /** Opens the journal in two files. {@code start} is the position after the last record that is no longer needed. */
     public Journal(List<BlockFile> files, Position start) {
@@ -158,6 +162,9 @@ public final class Journal {
         ByteBuffer fields = ByteBuffer.wrap(header);
         fields.putLong(end.identifier).putLong(end.sequence + 1).putInt(length);
         fields.putInt(checksum(header, parts));
+        Invariant.check(!isAppending, "no record follows one that may be torn", end);
+        Invariant.check(end.offset % BlockFile.BLOCK == 0, "a record starts at a block boundary", end);
+        isAppending = true;
         BlockFile file = files.get(end.file);
         file.allocateBehind(end.after(length).offset);
         buffer.clear().put(header);
@@ -175,9 +182,12 @@ public final class Journal {
             }
         }
         buffer.put(PADDING, 0, BlockFile.aligned(buffer.position()) - buffer.position());
+        Invariant.check(
+                at + buffer.position() == end.after(length).offset, "a record ends where the next one starts", end);
         file.write(at, buffer.flip());
         file.sync();
         end = end.after(length);
+        isAppending = false;
     }
 
     /**

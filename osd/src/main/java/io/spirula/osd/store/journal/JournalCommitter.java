@@ -1,5 +1,6 @@
 package io.spirula.osd.store.journal;
 
+import io.spirula.common.invariant.Invariant;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockIo;
 import io.spirula.osd.store.disk.BlockWrite;
@@ -108,7 +109,11 @@ public final class JournalCommitter {
          */
         int weight;
 
-        CommitGroup(JournalRecord record) {
+        /** The number of the first transaction. */
+        final long first;
+
+        CommitGroup(JournalRecord record, long first) {
+            this.first = first;
             this.record = record;
         }
     }
@@ -192,7 +197,7 @@ public final class JournalCommitter {
         synchronized (waiting) {
             CommitGroup group = waiting.peekLast();
             if (group == null || group.weight == FULL) {
-                group = new CommitGroup(spare.isEmpty() ? new JournalRecord() : spare.pop());
+                group = new CommitGroup(spare.isEmpty() ? new JournalRecord() : spare.pop(), added);
                 waiting.add(group);
             }
             group.record.add(batch, blocks);
@@ -360,6 +365,10 @@ public final class JournalCommitter {
         if (failure.get() != null) {
             return;
         }
+        Invariant.check(group.first == durable + 1, "transactions are committed without a gap", group.first);
+        Invariant.check(applied <= durable, "only durable transactions are in the database", durable);
+        Invariant.check(writtenBack <= durable, "only durable transactions are written back", durable);
+        Invariant.check(group.writing.get() == 0, "a record follows the data that it refers to", group.first);
         if (!group.record.isEmpty()) {
             append(group.record, durable + group.completions.size());
         }

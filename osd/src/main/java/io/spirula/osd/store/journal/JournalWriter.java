@@ -1,5 +1,6 @@
 package io.spirula.osd.store.journal;
 
+import io.spirula.common.invariant.Invariant;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.kv.KeyValueBatch;
@@ -42,6 +43,10 @@ public final class JournalWriter {
     private boolean isOtherFileFlushing = true;
 
     private boolean isFlushDue;
+    private long lastTransaction;
+
+    /** The sequence number of the record after which a replay from the newest checkpoint starts. */
+    private long lastCheckpoint;
 
     JournalWriter(JournalFiles files, Journal journal, KeyValueDatabase db) {
         this.files = files;
@@ -77,6 +82,10 @@ public final class JournalWriter {
             beginCheckpoint().run();
             db.flush(true);
         }
+        Invariant.check(
+                lastCheckpoint >= lastInOtherFile,
+                "a journal file is reused only behind the checkpoint",
+                lastInOtherFile);
         lastInOtherFile = journal.end().sequence();
         isOtherFileFlushing = false;
         journal.switchFiles();
@@ -115,6 +124,8 @@ public final class JournalWriter {
      * @param transaction the number of the record's last transaction
      */
     void append(JournalRecord record, long transaction) {
+        Invariant.check(transaction > lastTransaction, "records have their transactions in order", transaction);
+        lastTransaction = transaction;
         Journal.Position start = journal.end();
         try {
             journal.append(record.encode(replayFrom().sequence()));
@@ -143,6 +154,9 @@ public final class JournalWriter {
      * thread may run it, while further records are appended. It must end before the next checkpoint begins.
      */
     Runnable beginCheckpoint() {
+        Invariant.check(checkpointed.count() == 0, "a checkpoint begins after the last one has ended", lastCheckpoint);
+        Invariant.check(replayFrom().sequence() >= lastCheckpoint, "checkpoints never go back", lastCheckpoint);
+        lastCheckpoint = replayFrom().sequence();
         KeyValueBatch changes = unapplied;
         unapplied = checkpointed;
         checkpointed = changes;

@@ -1,5 +1,6 @@
 package io.spirula.osd.store.space;
 
+import io.spirula.common.invariant.Invariant;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockRange;
@@ -113,14 +114,16 @@ public final class AllocatorTransaction {
     private @Nullable BlockRange allocated(@Nullable BlockRange range) {
         if (range != null) {
             taken.add(range);
-            add(range, 1);
+            int newlyUsed = add(range, 1);
+            Invariant.check(newlyUsed == range.blocks(), "allocated blocks had no reference", range);
         }
         return range;
     }
 
     /** Adds the first reference to blocks that were {@linkplain #keepTaken reserved} for staged data. */
     public void adopt(BlockRange range) {
-        add(range, 1);
+        int newlyUsed = add(range, 1);
+        Invariant.check(newlyUsed == range.blocks(), "staged blocks had no reference", range);
         adopted.add(range);
     }
 

@@ -1,5 +1,6 @@
 package io.spirula.osd.store.space;
 
+import io.spirula.common.invariant.Invariant;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.StoreException;
@@ -347,7 +348,11 @@ public final class BlockAllocator {
      */
     BlockRange withhold(BlockRange range) {
         int from = (int) (range.address() % PAGE);
-        withheld.computeIfAbsent(range.address() / PAGE, _ -> new BitSet()).set(from, from + range.blocks());
+        BitSet held = withheld.computeIfAbsent(range.address() / PAGE, _ -> new BitSet());
+        int next = held.nextSetBit(from);
+        Invariant.check(from + range.blocks() <= PAGE, "a withheld range lies within one page", range);
+        Invariant.check(next < 0 || next >= from + range.blocks(), "no block is taken or freed twice", range);
+        held.set(from, from + range.blocks());
         withheldBlocks += range.blocks();
         return range;
     }
@@ -356,7 +361,11 @@ public final class BlockAllocator {
     void settle(BlockRange range) {
         int from = (int) (range.address() % PAGE);
         withheld.compute(range.address() / PAGE, (_, held) -> {
-            Objects.requireNonNull(held).clear(from, from + range.blocks());
+            Invariant.check(
+                    Objects.requireNonNull(held).nextClearBit(from) >= from + range.blocks(),
+                    "only withheld blocks are released",
+                    range);
+            held.clear(from, from + range.blocks());
             return held.isEmpty() ? null : held;
         });
         withheldBlocks -= range.blocks();

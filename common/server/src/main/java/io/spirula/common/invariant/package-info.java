@@ -1,0 +1,2 @@
+/** The checks that stop a daemon before it stores a wrong state. */
+package io.spirula.common.invariant;
