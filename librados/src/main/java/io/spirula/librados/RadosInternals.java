@@ -184,6 +184,17 @@ public final class RadosInternals {
         return rados(io).ioCtx(pool).with(io.async.settings);
     }
 
+    /**
+     * Tells the two meanings of a reply's ENOENT apart, without blocking.
+     *
+     * @throws RadosException with ENODEV if not the object but its whole pool is missing
+     */
+    public static void requirePool(IoCtx io) {
+        if (io.async.client.osdMap().pool(io.poolId()) == null) {
+            throw RadosException.of(Errno.ENODEV, "pool '" + io.poolName() + "' has been deleted");
+        }
+    }
+
     /** Returns whether an I/O context reads from a snapshot. */
     public static boolean isAtSnapshot(IoCtx io) {
         return io.async.settings.snapshot() != ObjectId.HEAD;

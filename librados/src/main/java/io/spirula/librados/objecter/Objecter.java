@@ -345,6 +345,7 @@ public final class Objecter {
         resend.clear();
         for (OsdMap map : delivery.maps()) {
             placement = new PgMappingCache(map, null);
+            maps.got(map.epoch()); // The caller of an operation that this map fails may look for the reason in it.
             boolean skippedMaps = skipped;
             lingers.scan(
                     registration -> registration.calcTarget(placement, skippedMaps) != Operation.MapChangeEffect.NONE);
@@ -353,12 +354,10 @@ public final class Objecter {
             skipped = false;
         }
         if (!delivery.maps().isEmpty()) {
-            int epoch = Objects.requireNonNull(placement).epoch();
-            maps.got(epoch);
             lingers.sendAgain();
             resend.sort(Comparator.comparingLong(op -> op.tid));
             resend.stream().distinct().filter(this::isInFlight).forEach(this::dispatch);
-            mapWaiters.reached(placement.map);
+            mapWaiters.reached(delivery.maps().getLast());
         }
         if (delivery.needsFullMap()) {
             maps.request(0, false);

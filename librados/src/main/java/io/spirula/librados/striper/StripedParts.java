@@ -257,7 +257,7 @@ final class StripedParts {
                         Errno.ENOENT,
                         () -> completedFuture(Bytes.EMPTY)))
                 .toList();
-        return Futures.all(reads).thenApply(v -> {
+        return Futures.all(reads).thenCompose(v -> confirmHoles(reads)).thenApply(v -> {
             if (reads.size() == 1 && reads.getFirst().join().size() == length) {
                 return reads.getFirst().join();
             }
@@ -267,6 +267,17 @@ final class StripedParts {
             }
             return Bytes.wrap(joined);
         });
+    }
+
+    /** Fails with ENOENT if parts are missing because the object, its snapshot or its pool has been removed. */
+    private CompletableFuture<Void> confirmHoles(List<CompletableFuture<Bytes>> reads) {
+        return reads.stream().noneMatch(read -> read.join().isEmpty())
+                ? nothing()
+                : recover(
+                        done(header()),
+                        Errno.ENOENT,
+                        () -> failedFuture(RadosException.of(
+                                Errno.ENOENT, this + " or its snapshot was removed during the read")));
     }
 
     /** Truncates or extends the object. */

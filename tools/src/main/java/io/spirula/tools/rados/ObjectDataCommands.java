@@ -108,6 +108,9 @@ final class ObjectDataCommands {
                 more = data.size() == block;
             }
         }
+        if (got < size) {
+            throw new CommandFailed("error getting " + s.path() + ": it has become shorter during the read");
+        }
     }
 
     static void append(RadosInvocation s) {

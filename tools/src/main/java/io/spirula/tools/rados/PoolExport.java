@@ -7,7 +7,9 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
+import io.spirula.librados.ObjectStat;
 import io.spirula.librados.OperationResult;
+import io.spirula.librados.RadosInternals;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.librados.internal.RadosCalls;
@@ -22,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The command {@code rados export}, which writes all objects of a pool to a file that upstream Ceph's tool reads, too.
@@ -68,6 +71,7 @@ final class PoolExport {
     private static void export(IoCtx pool, ListedObject object, PoolDumpFile.Writer dump) throws IOException {
         IoCtx io = pool.withNamespace(object.namespace()).withLocatorKey(object.locatorKey());
         ReadOperation start = new ReadOperation();
+        Step<ObjectStat> stat = start.stat();
         Step<Bytes> firstBlock = start.read(0, BLOCK);
         Step<Map<Bytes, Bytes>> xattrs = start.xattrs();
         Step<Bytes> omapHeader = start.omapHeader();
@@ -75,6 +79,7 @@ final class PoolExport {
         OperationResult found = RadosInvocation.fetch(
                 "error reading " + object.name(), () -> RadosCalls.orNull(() -> io.operate(object.name(), start)));
         if (found == null) {
+            RadosInternals.requirePool(io);
             return;
         }
         ObjectId id = new ObjectId(
@@ -94,7 +99,9 @@ final class PoolExport {
             dump.section(
                     PoolDumpFile.DATA, 1, body -> body.u64(at).u64(data.size()).bytes(data));
             offset += data.size();
-            block = data.size() < BLOCK ? Bytes.EMPTY : io.read(object.name(), offset, BLOCK);
+            block = offset >= found.get(stat).size()
+                    ? Bytes.EMPTY
+                    : readOn(io, object, found, read -> read.read(at + data.size(), BLOCK));
         }
         Consumer<Encoder> attributes = body -> body.map(
                 found.get(xattrs), (k, o) -> o.bytes(Bytes.concat(List.of(Bytes.of("_"), k))), (v, o) -> o.bytes(v));
@@ -108,8 +115,20 @@ final class PoolExport {
                 break;
             }
             Bytes last = Collections.max(entries.keySet());
-            page = RadosCalls.await(io.async().omap(object.name(), last, OMAP_PAGE));
+            page = readOn(io, object, found, read -> read.omap(last, Bytes.EMPTY, OMAP_PAGE));
         }
         dump.mark(PoolDumpFile.OBJECT_END);
+    }
+
+    /** Reads more of an object. Fails if it has changed, because the export would join parts of two versions. */
+    private static <T> T readOn(
+            IoCtx io, ListedObject object, OperationResult first, Function<ReadOperation, Step<T>> part) {
+        ReadOperation read = new ReadOperation();
+        Step<T> step = part.apply(read);
+        OperationResult result = io.operate(object.name(), read);
+        if (result.version() != first.version()) {
+            throw new CommandFailed("error from export: " + object.name() + " has changed meanwhile: stop its writers");
+        }
+        return result.get(step);
     }
 }
