@@ -331,10 +331,46 @@ def flatten():
     code, text = mgr('rbd task add flatten', image_spec='parents/base')
     assert code == errno.ENOENT and 'does not have a parent' in text, text
 
-    # Nothing proves that the owners of these images may read their parent, or write their data pool.
+    # Nothing proves that the owner of one image may read its parent, and this key may not write the other's data pool.
+    mon('auth add', entity='client.narrow', caps=['osd', 'profile rbd pool=clones'])
     for name in 'unlisted', 'apart':
         code, text = mgr('rbd task add flatten', image_spec='clones/' + name)
         assert code and 'No handler found' in text, text
+
+
+def data_pools():
+    io, data = pool('volumes'), pool('volume-data')
+    cluster.conf_set('rbd_default_clone_format', '2')
+    parent = create(io, 'parent', data_pool=data.name)
+    with rbd.Image(io, 'parent') as image:
+        image.create_snap('s')
+        contents = image.read(0, image.size())
+        for name in 'flat', 'expired':
+            RBD.clone(io, 'parent', 's', io, name, data_pool=data.name)
+        image.remove_snap('s')
+    RBD.trash_move(io, 'parent', 0)
+    RBD.trash_move(io, 'expired', 0)
+
+    mon('auth add', entity='client.tenant', caps=['osd', 'profile rbd pool=volumes'])
+    assert 'No handler found' in mgr('rbd task add trash remove', image_id_spec='volumes/' + parent)[1]
+    mon('auth caps', entity='client.tenant', caps=['osd', 'profile rbd pool=volumes, profile rbd pool=volume-data'])
+    same(outcome(json.loads(mgr('rbd task add flatten', image_spec='volumes/flat')[1])['id']), 'done')
+
+    create(io, 'deferred')
+    RBD.trash_move(io, 'deferred', 3600)
+    same(mgr('rbd trash purge schedule add', level_spec='volumes/flat', interval='1m')[0], errno.EINVAL)
+    same(mgr('rbd trash purge schedule add', level_spec='volumes/', interval='1m')[0], 0)
+    same(json.loads(mgr('rbd trash purge schedule status')[1])['scheduled'][0]['pool_name'], 'volumes')
+    with rbd.Image(io, 'flat') as image:
+        task = add('volumes/flat')
+        until(lambda: time.sleep(1) or 'has it open' in mon('health', detail='detail'))
+        until(lambda: time.sleep(1) or [entry['name'] for entry in RBD.trash_list(io)] == ['deferred'])
+        same(image.read(0, image.size()), contents)
+        same(mgr('rbd task cancel', task_id=task)[0], 0)
+    same(outcome(add('volumes/flat')), 'done')
+    until(lambda: not any(entry.key.startswith('rbd_data.') for entry in data.list_objects()))
+    until(lambda: 'RBD_TASK_FAILING' not in mon('health', detail='detail'))
+    same(mgr('rbd trash purge schedule remove', level_spec='volumes/')[0], 0)
 
 
 def place_data(rule):
@@ -383,4 +419,4 @@ def resume():
          dict(rbd_directory=[], rbd_info=[], rbd_task=[], rbd_trash=[]))
 
 
-{'compare': compare, 'flatten': flatten, 'refuse': refuse, 'stall': stall, 'resume': resume}[sys.argv[2]]()
+{step.__name__: step for step in (compare, flatten, data_pools, refuse, stall, resume)}[sys.argv[2]]()

@@ -61,7 +61,7 @@ public final class Rbd {
     public static Rbd of(IoCtx io) {
         Arguments.require(!RadosInternals.isAtSnapshot(io), "the I/O context must not read from a snapshot");
         return new Rbd(new RbdPoolNamespace(
-                io.withLocatorKey(Bytes.EMPTY).withSnapContext(SnapContext.EMPTY), new QueryLimit(), false));
+                io.withLocatorKey(Bytes.EMPTY).withSnapContext(SnapContext.EMPTY), new QueryLimit(), null));
     }
 
     /**

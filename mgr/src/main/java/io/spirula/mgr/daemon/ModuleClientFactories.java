@@ -22,7 +22,7 @@ public record ModuleClientFactories(
     /** Returns the factories of clients that take their threads and their network from a runtime. */
     public static ModuleClientFactories on(ClientRuntime runtime) {
         return new ModuleClientFactories(
-                (config, clock) -> new LibradosRbdBackend(config, clock, runtime),
+                (config, clock, tenants) -> new LibradosRbdBackend(config, clock, runtime, tenants),
                 (config, clock) -> new CephFsSubvolumeBackend(config, clock, runtime));
     }
 }

@@ -18,6 +18,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +33,9 @@ public final class MirrorSnapshotScheduler {
      * How far back a newly active manager looks for due snapshots, because its predecessor may have failed to take
      * them.
      */
-    private static final long REPEATED_MINUTES = 5;
+    static final long REPEATED_MINUTES = 5;
 
+    private static final ScheduleStore.Kind KIND = ScheduleStore.Kind.MIRROR_SNAPSHOT;
     private static final int QUEUED_MAX = 100_000;
     private static final int WARNINGS_OF_A_LISTING_MAX = 3;
 
@@ -93,13 +95,9 @@ public final class MirrorSnapshotScheduler {
         }
         long before = lastMinute == 0 ? minute - REPEATED_MINUTES : lastMinute;
         lastMinute = minute;
-        MirrorScheduleStore schedules = MirrorScheduleStore.read(keys);
+        ScheduleStore schedules = ScheduleStore.read(keys, KIND);
         Map<Long, String> pools = client.pools();
-        for (ScheduleLevelSpec level : schedules.all().keySet()) {
-            if (level.depth() > 0 && !pools.containsKey(level.pool())) {
-                MirrorScheduleStore.write(keys, level, MirrorSnapshotSchedule.NONE);
-            }
-        }
+        schedules.prune(keys, KIND, pools.keySet());
         queuedUpTo.keySet().retainAll(pools.keySet());
         pools.forEach((pool, name) -> {
             long since = queuedUpTo.computeIfAbsent(pool, p -> before);
@@ -115,7 +113,7 @@ public final class MirrorSnapshotScheduler {
         runNext();
     }
 
-    private void queueDue(MirrorScheduleStore schedules, long pool, String name, long since, long minute) {
+    private void queueDue(ScheduleStore schedules, long pool, String name, long since, long minute) {
         Futures.whenDone(client.ask(images -> images.mirrored(name)), reactor, (listing, error) -> {
             poolsBeingListed.remove(pool);
             if (error != null) {
@@ -145,7 +143,7 @@ public final class MirrorSnapshotScheduler {
                     .filter(level -> !listing.incomplete().containsKey(level.namespace()))
                     .toList();
             var removed = client.commit(
-                    () -> stale.forEach(level -> MirrorScheduleStore.write(keys, level, MirrorSnapshotSchedule.NONE)));
+                    () -> stale.forEach(level -> ScheduleStore.write(keys, KIND, level, RbdSchedule.NONE)));
             Futures.whenDone(removed, (_, refusal) -> {
                 if (refusal != null) {
                     LOG.info(
@@ -198,5 +196,12 @@ public final class MirrorSnapshotScheduler {
         warnings.accept(
                 "no scheduled mirror snapshot of " + CommandInvocation.shown(what) + ", trying again each minute: "
                         + CommandInvocation.shown(RbdTaskQueue.refusal(error).text()));
+    }
+
+    /** Describes the images whose last snapshot has failed. */
+    Stream<String> failures() {
+        return failing.stream()
+                .map(due -> "mirror snapshot of "
+                        + CommandInvocation.shown(due.image.spec().toString()) + ": see the cluster log");
     }
 }

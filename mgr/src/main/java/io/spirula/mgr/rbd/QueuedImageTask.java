@@ -1,5 +1,6 @@
 package io.spirula.mgr.rbd;
 
+import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandOutputFormats;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -38,6 +40,10 @@ final class QueuedImageTask {
     boolean running;
     double progress;
     private int attempts;
+
+    /** The number of attempts that have failed since the image last had to wait for its deferment or its clones. */
+    private int failures;
+
     private Instant retryAt = Instant.EPOCH;
     private String retryMessage = "";
 
@@ -50,7 +56,16 @@ final class QueuedImageTask {
         return stored.state() == Future.State.SUCCESS && !now.isBefore(retryAt);
     }
 
-    void retryLater(String why, Instant now) {
+    /** Returns a line for the health check if the task keeps failing. */
+    Optional<String> failure() {
+        return failures < 2
+                ? Optional.empty()
+                : Optional.of(
+                        "task " + CommandInvocation.shown(task.id() + " (" + task.message()) + "): " + retryMessage);
+    }
+
+    void retryLater(String why, boolean isPostponed, Instant now) {
+        failures = isPostponed ? 0 : failures + 1;
         attempts++;
         retryMessage = why;
         retryAt = now.plus(RETRY_STEP.multipliedBy(Math.min(attempts, RETRY_STEPS_MAX)));

@@ -5,6 +5,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.mgr.RbdImageIoStats;
 import io.spirula.rbd.internal.RbdPoolNamespace;
+import io.spirula.rbd.internal.TenantRights;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ public interface RbdBackend {
          * Creates the backend without blocking. {@code client} holds the entity name, the cephx key and the monitor
          * addresses.
          */
-        RbdBackend connect(Config client, Clock clock);
+        RbdBackend connect(Config client, Clock clock, TenantRights tenants);
     }
 
     /**
@@ -74,11 +75,20 @@ public interface RbdBackend {
 
     /**
      * Does the work of a task, or resumes it after an interruption. The callbacks {@code canceled} and {@code progress}
-     * are called on another thread.
+     * are called on another thread. Fails with EINPROGRESS if the image waits for its deferment or its clones.
      *
      * @param progress receives the completed fraction, from 0 to 1
      */
     CompletableFuture<TaskResult> execute(ImageTask task, BooleanSupplier canceled, DoubleConsumer progress);
+
+    /** Returns the namespaces of a pool that may have images, including the default one. */
+    CompletableFuture<List<String>> namespaces(String pool);
+
+    /**
+     * Removes the images from a namespace's trash whose deferment has ended, except those that have clones. Continues
+     * after a failure, and then fails at the end.
+     */
+    CompletableFuture<Void> purgeTrash(String pool, String namespace);
 
     /** An rbd image with snapshot-based mirroring enabled. */
     record MirroredImage(ImageSpec spec, String id, boolean isPrimary) {}

@@ -162,7 +162,8 @@ public final class RbdModuleConnection {
                     Boolean.toString(config.get(RBD_MOVE_TO_TRASH_ON_REMOVE)),
                     RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS.name(),
                     Long.toString(config.get(RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS)));
-            images = connector.connect(moduleKey.config(config, current).with(options), reactor.clock());
+            images = connector.connect(
+                    moduleKey.config(config, current).with(options), reactor.clock(), new CephxTenantRights(cluster));
         }
         return images;
     }

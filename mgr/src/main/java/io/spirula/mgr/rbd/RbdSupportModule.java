@@ -3,6 +3,7 @@ package io.spirula.mgr.rbd;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.message.mgr.RbdImageIoStats;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.mgr.cluster.ClusterView;
@@ -15,16 +16,24 @@ import io.spirula.mgr.session.DaemonServer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
-/** The module {@code rbd_support}: tasks that remove images, schedules of mirror snapshots, and metrics of images. */
+/**
+ * The module {@code rbd_support}: tasks that remove images, schedules of mirror snapshots and trash purges, and metrics
+ * of images.
+ */
 public final class RbdSupportModule implements ManagerModule {
+    private static final int MOST_DETAILS = 20;
+
     private final ClusterView cluster;
     private final DaemonServer daemons;
     private final Reactor reactor;
     private final RbdModuleConnection client;
     private final RbdTaskCommands tasks;
-    private final MirrorScheduleCommands schedules;
+    private final List<ScheduleCommands> schedules;
+    private final TrashPurgeScheduler purges;
     private final MirrorSnapshotScheduler snapshots;
     private final ImageMetrics metrics;
 
@@ -43,7 +52,10 @@ public final class RbdSupportModule implements ManagerModule {
         ModuleConfigKeyStore store = new ModuleConfigKeyStore(cluster, monitor);
         client = new RbdModuleConnection(connector, cluster, monitor, config, reactor);
         tasks = new RbdTaskCommands(client, cluster, progress, config, reactor, random);
-        schedules = new MirrorScheduleCommands(client, cluster, monitor, store, reactor.clock());
+        schedules = Stream.of(ScheduleStore.Kind.values())
+                .map(kind -> new ScheduleCommands(kind, client, cluster, monitor, store, reactor.clock()))
+                .toList();
+        purges = new TrashPurgeScheduler(client, store, reactor);
         snapshots = new MirrorSnapshotScheduler(
                 client, store, config, reactor, text -> monitor.log(LogEntry.Level.WARN, text));
         metrics = new ImageMetrics(config, reactor, client::names);
@@ -61,13 +73,29 @@ public final class RbdSupportModule implements ManagerModule {
     @Override
     public void register(ManagerCommandDispatcher commands) {
         tasks.register(commands);
-        schedules.register(commands);
+        schedules.forEach(ofKind -> ofKind.register(commands));
+    }
+
+    @Override
+    public void check(Consumer<HealthCheck> checks) {
+        List<String> failures = Stream.of(tasks.failures(), purges.failures(), snapshots.failures())
+                .flatMap(lines -> lines)
+                .toList();
+        if (!failures.isEmpty()) {
+            checks.accept(new HealthCheck(
+                    "RBD_TASK_FAILING",
+                    HealthCheck.WARN,
+                    failures.size() + " background task(s) on rbd images are failing",
+                    failures.size(),
+                    failures.stream().limit(MOST_DETAILS).toList()));
+        }
     }
 
     @Override
     public void tick() {
         tasks.tick();
         snapshots.tick();
+        purges.tick();
         boolean counts = cluster.mgrMap().modules().contains(MgrModuleNames.PROMETHEUS);
         Map<Long, String> pools = counts ? cluster.osdMap().poolNames() : Map.of();
         daemons.countImages(metrics.tick(pools, client.pools()::containsKey), this::reported);

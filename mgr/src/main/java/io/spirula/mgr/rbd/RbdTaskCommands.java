@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,5 +150,10 @@ public final class RbdTaskCommands {
             queue.close();
             queue = null;
         }
+    }
+
+    /** Describes the tasks that keep failing. */
+    Stream<String> failures() {
+        return queue == null ? Stream.empty() : queue.all().flatMap(queued -> queued.failure().stream());
     }
 }

@@ -269,7 +269,10 @@ final class RbdTaskQueue {
     private void retryLater(QueuedImageTask queued, Throwable error) {
         String why = CommandInvocation.shown(refusal(error).text());
         LOG.info("{}: {}", queued.task.message(), why);
-        queued.retryLater(why, reactor.clock().now());
+        queued.retryLater(
+                why,
+                refusal(error).errno() == Errno.EINPROGRESS,
+                reactor.clock().now());
         busy.remove(queued);
         runNext();
     }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The scope of a mirror snapshot schedule: the cluster, a pool, a namespace or an image. The path holds up to three
- * elements: pool id, namespace and image id. Ceph: LevelSpec.
+ * The scope of a schedule: the cluster, a pool, a namespace or an image. The path holds up to three elements: pool id,
+ * namespace and image id. Ceph: LevelSpec.
  */
 record ScheduleLevelSpec(List<String> path) {
     static final int POOL = 1;

@@ -114,15 +114,16 @@ final class CloneDetacher {
      * snapshot stays until the parent is removed.
      */
     private void release(ImageHeader parent, ImageHeader.Snapshot snapshot) {
-        if (parent.hasUnknownFeatures()
-                || parent.has(ImageHeader.MIGRATING)
-                || parent.pool().isManager() && parent.hasSeparateDataPool()) {
+        RbdPoolNamespace data = parent.dataPool();
+        if (data == null
+                || !parent.pool().mayUse(data.io())
+                || parent.hasUnknownFeatures()
+                || parent.has(ImageHeader.MIGRATING)) {
             return;
         }
         boolean needsLock = parent.has(ImageHeader.FAST_DIFF | ImageHeader.JOURNALING);
-        RbdPoolNamespace data = parent.pool().isManager() ? parent.pool() : parent.dataPool();
         ImageWatcherNotifier clients = new ImageWatcherNotifier(parent);
-        for (int attempt = 0; data != null && attempt < LOCK_ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < LOCK_ATTEMPTS; attempt++) {
             try (ImageExclusiveLock lock = needsLock ? ImageExclusiveLock.tryTake(parent) : null) {
                 if (!needsLock || lock != null) {
                     removeSnapshot(parent, data, snapshot.id());

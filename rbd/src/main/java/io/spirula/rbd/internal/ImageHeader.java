@@ -242,12 +242,12 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
     }
 
     /**
-     * Returns whether the image has a separate data pool. A client can name any pool in an image header, even one for
-     * which it has no caps. The header alone therefore does not entitle the manager to modify that pool.
+     * Returns whether the manager must leave the snapshots in the image's data pool alone. A client can name any pool
+     * in an image header, even one for which it has no caps.
      */
-    boolean hasSeparateDataPool() {
-        long data = query("get_data_pool").u64();
-        return data >= 0 && data != pool.io().poolId();
+    public boolean hasForeignDataPool() {
+        RbdPoolNamespace data = dataPool();
+        return data != null && !pool.mayUse(data.io());
     }
 
     /** Returns the object name prefix that librbd uses for this image in a separate data pool. */
@@ -264,15 +264,15 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
 
     /**
      * Returns the pool with the image's data. Fails with ENODEV if it has been deleted, and for the manager with
-     * EOPNOTSUPP if it is {@linkplain #hasSeparateDataPool separate}.
+     * EOPNOTSUPP if it is {@linkplain #hasForeignDataPool foreign}.
      */
     RbdPoolNamespace existingDataPool() {
         RbdPoolNamespace data = dataPool();
         if (data == null) {
             throw RadosException.of(Errno.ENODEV, "the data pool of " + describe() + " does not exist");
         }
-        if (pool.isManager() && data.io().poolId() != pool.io().poolId()) {
-            throw RadosException.of(Errno.EOPNOTSUPP, "its data is in another pool");
+        if (!pool.mayUse(data.io())) {
+            throw RadosException.of(Errno.EOPNOTSUPP, "not all writers of its pool may use its data pool");
         }
         return data;
     }

@@ -104,16 +104,19 @@ public final class ImageRemoval {
         ImageDirectory.removeFromTrash(image);
     }
 
+    /** Returns whether an image has to stay for now by its user's choice: for its deferment, or for its clones. */
+    public boolean isPostponed(ImageHeader image) {
+        TrashEntry entry = TrashEntry.of(image);
+        return entry != null
+                && (clock.now().isBefore(entry.keptUntil())
+                        || image.exists() && image.snapshots().stream().anyMatch(snapshot -> snapshot.children() > 0));
+    }
+
     private void removeLeftOver(ImageHeader image, long id) {
         ImageHeader.Snapshot snapshot = image.snapshot(id);
         if (snapshot != null) {
             refuseIf(!snapshot.isLeftOver(), Errno.ENOTEMPTY, "it got a snapshot while it was being removed");
-            boolean isManager = image.pool().isManager();
-            refuseIf(
-                    isManager && image.hasSeparateDataPool(),
-                    Errno.EPERM,
-                    "it has a snapshot in another pool: use the rbd tool");
-            clones.removeSnapshot(image, isManager ? image.pool() : image.existingDataPool(), id);
+            clones.removeSnapshot(image, image.existingDataPool(), id);
         }
     }
 

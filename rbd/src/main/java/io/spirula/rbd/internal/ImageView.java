@@ -102,6 +102,13 @@ public record ImageView(
                                 || view.snapContext.snaps().size() > MANAGED_SNAPSHOTS_MAX),
                 Errno.EOPNOTSUPP,
                 "it has too many objects or snapshots");
+        for (ImageView above = view.parent; above != null; above = above.parent) {
+            refuseIf(
+                    above.data.poolId() != above.header.pool().io().poolId()
+                            && !image.pool().mayUse(above.data),
+                    Errno.EOPNOTSUPP,
+                    "not all writers of its pool may use the data pool of an ancestor");
+        }
         return view;
     }
 
@@ -237,14 +244,18 @@ public record ImageView(
         return new ObjectExtent(extent.object(), extent.offset(), Math.clamp(left, 0, extent.length()));
     }
 
-    /** Reads a range, as far as it lies within the image. Holes are zeros. */
-    Bytes read(long offset, int length) {
+    /**
+     * Reads a range, as far as it lies within the image. Holes are zeros.
+     *
+     * @param ifMissing runs for each object that the image itself lacks, on any thread
+     */
+    Bytes read(long offset, int length, Runnable ifMissing) {
         byte[] target = new byte[Math.clamp(sizeBytes - offset, 0, length)];
         try (RequestWindow reads = new RequestWindow(data, requestBytes())) {
             layout.forEachExtent(
                     Math.min(offset, sizeBytes),
                     target.length,
-                    extent -> reads.add(() -> read(extent, () -> target, offset)));
+                    extent -> reads.add(() -> read(extent, () -> target, offset, ifMissing)));
         }
         return Bytes.wrap(target);
     }
@@ -264,7 +275,8 @@ public record ImageView(
     private void readParent(
             long offset, int length, Supplier<byte[]> target, long targetOffset, List<CompletableFuture<Void>> reads) {
         ImageView source = Objects.requireNonNull(parent);
-        source.layout.forEachExtent(offset, length, extent -> reads.add(source.read(extent, target, targetOffset)));
+        source.layout.forEachExtent(
+                offset, length, extent -> reads.add(source.read(extent, target, targetOffset, () -> {})));
     }
 
     /**
@@ -274,7 +286,8 @@ public record ImageView(
      * @param target returns the array; is called only for objects that exist
      * @param targetOffset the offset in the image to which the array's first byte corresponds
      */
-    private CompletableFuture<Void> read(ObjectExtent extent, Supplier<byte[]> target, long targetOffset) {
+    private CompletableFuture<Void> read(
+            ObjectExtent extent, Supplier<byte[]> target, long targetOffset, Runnable ifMissing) {
         CompletableFuture<Void> own = objects()
                 .read(objectName(extent.object()), extent.offset(), extent.length())
                 .thenAccept(stored -> {
@@ -285,6 +298,8 @@ public record ImageView(
                                     stored.slice(from, length).copyTo(array, (int) (offset - targetOffset)));
                 });
         return RadosCalls.ifAbsent(own, () -> {
+            RadosInternals.requirePool(data);
+            ifMissing.run();
             List<CompletableFuture<Void>> reads = new ArrayList<>();
             layout.forEachPart(
                     inherited(extent),
@@ -295,9 +310,10 @@ public record ImageView(
 
     /** Returns all versions of an object, the oldest first. */
     CompletableFuture<ObjectVersions> versions(long object) {
-        return RadosCalls.ifAbsent(
-                objects().listSnaps(objectName(object)).thenApply(ObjectVersions::new),
-                () -> CompletableFuture.completedFuture(ObjectVersions.NONE));
+        return RadosCalls.ifAbsent(objects().listSnaps(objectName(object)).thenApply(ObjectVersions::new), () -> {
+            RadosInternals.requirePool(data);
+            return CompletableFuture.completedFuture(ObjectVersions.NONE);
+        });
     }
 
     /** Returns the names of the known features in a mask. */

@@ -13,6 +13,7 @@ import io.spirula.librados.Notification;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.librados.Watch;
+import io.spirula.librados.internal.RadosCalls;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -114,13 +115,33 @@ public final class OpenImage implements AutoCloseable {
 
     /** Reads a range, as far as it lies within the image. */
     public Bytes read(long offset, int length) {
-        Bytes data = view().read(offset, length);
-        checkExists(snapshot);
+        ImageView used = view();
+        AtomicBoolean hasHoles = new AtomicBoolean();
+        Bytes data = used.read(offset, length, () -> hasHoles.set(true));
+        if (snapshot != HEAD || hasHoles.get()) {
+            checkExists(snapshot);
+        }
+        if (hasHoles.get() && used.parent() != null && watch() == null && !header.usesParent(snapshot)) {
+            // The image has been flattened, so its former parent may have been removed during the read.
+            headerVersion.incrementAndGet();
+            return view().read(offset, length, () -> {});
+        }
         return data;
     }
 
-    /** Fails with ENOENT if a snapshot has been removed. Call this after a read: its objects then look like holes. */
+    /**
+     * Fails with ENOENT if a snapshot has been removed, or the removal of the image has begun, which only a watch
+     * prevents. Call this after a read: removed objects look like holes.
+     */
     public void checkExists(long id) {
+        if (id == HEAD && snapshot == HEAD && watch() == null) {
+            // A key for single images may not read the trash. A removal deletes the trash entry after the header.
+            TrashEntry entry = RadosCalls.unless(Errno.EPERM, () -> TrashEntry.of(header));
+            refuseIf(
+                    entry != null && entry.state() == TrashEntry.REMOVING || !header.exists(),
+                    Errno.ENOENT,
+                    "the image has been removed");
+        }
         if (id != HEAD) {
             ImageHeader.Snapshot found = header.snapshot(id);
             refuseIf(found == null || !found.isOfUser(), Errno.ENOENT, "the snapshot has been removed");

@@ -34,10 +34,11 @@ import org.jspecify.annotations.Nullable;
  * One namespace of a pool, with the calls of the object class {@code rbd}. All methods throw RadosException.
  *
  * @param queries limits the number of concurrent read calls, and thereby the memory that their replies can take
- * @param isManager whether the client is the manager. It has more rights than the tenants for whom it works, so it must
- *     not trust what their headers say about other pools and namespaces.
+ * @param tenants null unless the client is the manager. That has more rights than the tenants for whom it works, so it
+ *     must not trust what their headers say about other pools and namespaces.
  */
-public record RbdPoolNamespace(IoCtx io, QueryLimit queries, boolean isManager) {
+public record RbdPoolNamespace(
+        IoCtx io, QueryLimit queries, @Nullable TenantRights tenants) {
     public static final String DIRECTORY = "rbd_directory";
     public static final Consumer<Encoder> NO_INPUT = in -> {};
     static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(5);
@@ -46,6 +47,17 @@ public record RbdPoolNamespace(IoCtx io, QueryLimit queries, boolean isManager) 
     private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final Map<String, Integer> LARGER_ANSWERS =
             Map.of("object_map_load", 17 << 20, "metadata_list", LISTING_BYTES_MAX);
+
+    boolean isManager() {
+        return tenants != null;
+    }
+
+    /** Returns whether the headers in this namespace can be trusted to name another one as the place of their data. */
+    boolean mayUse(IoCtx data) {
+        return tenants == null
+                || data.poolId() == io.poolId() && data.namespace().equals(io.namespace())
+                || tenants.mayUse(io, data);
+    }
 
     Rados rados() {
         return RadosInternals.rados(io);
@@ -61,7 +73,7 @@ public record RbdPoolNamespace(IoCtx io, QueryLimit queries, boolean isManager) 
 
     /** Returns the same namespace for removals, which must not wait for space in a full pool. */
     public RbdPoolNamespace withFullTry() {
-        return new RbdPoolNamespace(io.withFullTry(), queries, isManager);
+        return new RbdPoolNamespace(io.withFullTry(), queries, tenants);
     }
 
     /** Waits for requests that have their own timeouts. */
@@ -76,8 +88,8 @@ public record RbdPoolNamespace(IoCtx io, QueryLimit queries, boolean isManager) 
 
     /** Returns a namespace of another pool, or null if that pool has been deleted. */
     public @Nullable RbdPoolNamespace other(long pool, Bytes namespace) {
-        return RadosCalls.orNull(() ->
-                new RbdPoolNamespace(RadosInternals.inPool(io, pool).withNamespace(namespace), queries, isManager));
+        return RadosCalls.orNull(
+                () -> new RbdPoolNamespace(RadosInternals.inPool(io, pool).withNamespace(namespace), queries, tenants));
     }
 
     /**
@@ -175,7 +187,7 @@ public record RbdPoolNamespace(IoCtx io, QueryLimit queries, boolean isManager) 
 
     /** Returns an option as {@code rbd config pool set} has stored it, or else as the client has it. */
     public String option(Setting<?> option) {
-        RbdPoolNamespace top = new RbdPoolNamespace(io.withNamespace(""), queries, isManager);
+        RbdPoolNamespace top = new RbdPoolNamespace(io.withNamespace(""), queries, tenants);
         String key = "conf_" + option.name();
         // A key for one namespace may only list the pool's metadata, and a key without a profile not even that.
         Decoder page = RadosCalls.unless(

@@ -67,7 +67,8 @@ class ImageRemovalTest {
     @BeforeEach
     void enterNamespace(TestInfo test) {
         Bytes namespace = Bytes.of(test.getTestMethod().orElseThrow().getName());
-        pool = new RbdPoolNamespace(rados.ioCtx("images").withNamespace(namespace), new QueryLimit(), true);
+        pool = new RbdPoolNamespace(
+                rados.ioCtx("images").withNamespace(namespace), new QueryLimit(), (headers, data) -> false);
     }
 
     @Test

@@ -69,7 +69,7 @@ final class RbdLockCommands {
 
     private ImageHeader find(String name) {
         try {
-            return new ImageDirectory(new RbdPoolNamespace(io, new QueryLimit(), false)).find(name);
+            return new ImageDirectory(new RbdPoolNamespace(io, new QueryLimit(), null)).find(name);
         } catch (RadosException e) {
             throw e.is(Errno.ENOENT) ? RadosException.of(Errno.ENOENT, "no image " + image) : e;
         }

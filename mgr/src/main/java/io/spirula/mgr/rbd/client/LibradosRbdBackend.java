@@ -23,6 +23,7 @@ import io.spirula.mgr.client.ClientRuntime;
 import io.spirula.mgr.rbd.ImageSpec;
 import io.spirula.mgr.rbd.ImageTask;
 import io.spirula.mgr.rbd.RbdBackend;
+import io.spirula.rbd.internal.ImageDirectory;
 import io.spirula.rbd.internal.ImageHeader;
 import io.spirula.rbd.internal.ImageOperations;
 import io.spirula.rbd.internal.ImageRemoval;
@@ -32,6 +33,7 @@ import io.spirula.rbd.internal.NamespaceMirrorSettings;
 import io.spirula.rbd.internal.OpenImage;
 import io.spirula.rbd.internal.QueryLimit;
 import io.spirula.rbd.internal.RbdPoolNamespace;
+import io.spirula.rbd.internal.TenantRights;
 import io.spirula.rbd.internal.TrashEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,11 +97,13 @@ public final class LibradosRbdBackend implements RbdBackend {
     private final Config config;
     private final Clock clock;
     private final ClientRuntime runtime;
+    private final TenantRights tenants;
     private final Map<Long, QueryLimit> queries = new ConcurrentHashMap<>();
     private @Nullable CompletableFuture<Rados> connection;
     private volatile boolean closed;
 
-    public LibradosRbdBackend(Config config, Clock clock, ClientRuntime runtime) {
+    public LibradosRbdBackend(Config config, Clock clock, ClientRuntime runtime, TenantRights tenants) {
+        this.tenants = tenants;
         this.runtime = runtime;
         this.clock = clock;
         this.config = config.with(Map.of("client_mount_timeout", "30", "rados_mon_op_timeout", "30"));
@@ -228,6 +232,11 @@ public final class LibradosRbdBackend implements RbdBackend {
         if (TrashEntry.of(image) == null) {
             return new PrecheckResult("", asPython(Errno.ENOENT, "error retrieving image from trash"));
         }
+        if (image.exists() && !image.snapshotIds().isEmpty() && image.hasForeignDataPool()) {
+            return new PrecheckResult(
+                    image.id(),
+                    unsupported("snapshots in a data pool that not all writers of the image's pool may use"));
+        }
         return new PrecheckResult(image.id(), image.isMirrored() ? unsupported("mirrored images") : null);
     }
 
@@ -329,10 +338,51 @@ public final class LibradosRbdBackend implements RbdBackend {
                     case TRASH_REMOVE -> "error deleting image from trash";
                     case FLATTEN -> "error flattening " + task.spec().image();
                 };
+                boolean waits = (why.is(Errno.EPERM) || why.is(Errno.ENOTEMPTY)) && removal.isPostponed(image);
                 throw new CommandException(
-                        why.errno(), asPython(why.errno(), what).text() + ": " + why.detail());
+                        waits ? Errno.EINPROGRESS : why.errno(),
+                        asPython(why.errno(), what).text() + ": " + why.detail());
             }
         });
+    }
+
+    @Override
+    public CompletableFuture<List<String>> namespaces(String pool) {
+        return call(client -> namespaces(open(client, pool, "")));
+    }
+
+    @Override
+    public CompletableFuture<Void> purgeTrash(String pool, String namespace) {
+        return run(client -> {
+            RbdPoolNamespace here = open(client, pool, namespace).withFullTry();
+            Map<String, TrashEntry> left = new ImageDirectory(here).trash();
+            left.values().removeIf(entry -> !entry.isOfUser());
+            List<RadosException> failures = new ArrayList<>();
+            do { // A parent can be removed only after its clones.
+                failures.clear();
+            } while (left.keySet().removeIf(id -> purge(new ImageHeader(here, id), failures)));
+            if (!failures.isEmpty()) {
+                throw failures.getFirst();
+            }
+        });
+    }
+
+    /** Removes an image from the trash, and returns whether it is gone. */
+    private boolean purge(ImageHeader image, List<RadosException> failures) {
+        ImageRemoval removal = new ImageRemoval(clock, () -> closed);
+        try {
+            if (removal.isPostponed(image)) {
+                return false;
+            }
+            removal.removeTrashed(image, _ -> {});
+            return true;
+        } catch (RadosException e) {
+            if (e.is(Errno.ETIMEDOUT) || e.is(Errno.ESHUTDOWN)) {
+                throw e;
+            }
+            failures.add(RadosException.of(e.errno(), "image id " + image.id() + ": " + e.detail()));
+            return false;
+        }
     }
 
     /** Flattens an image. Returns false if it does not exist. */
@@ -449,7 +499,7 @@ public final class LibradosRbdBackend implements RbdBackend {
 
     private RbdPoolNamespace open(Rados client, String pool, String namespace) {
         IoCtx io = client.ioCtx(pool).withNamespace(namespace).withTimeout(TIMEOUT);
-        return new RbdPoolNamespace(io, queries.computeIfAbsent(io.poolId(), _ -> new QueryLimit()), true);
+        return new RbdPoolNamespace(io, queries.computeIfAbsent(io.poolId(), _ -> new QueryLimit()), tenants);
     }
 
     private CompletableFuture<Void> run(Consumer<Rados> work) {

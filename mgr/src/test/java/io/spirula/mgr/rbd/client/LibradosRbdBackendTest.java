@@ -42,7 +42,7 @@ class LibradosRbdBackendTest {
                 .start();
         rados = cluster.connect();
         Config config = Config.of(EntityName.client("admin"), CephConf.load(cluster.writeConf(directory)));
-        images = new LibradosRbdBackend(config, reactor.clock(), ClientRuntime.real());
+        images = new LibradosRbdBackend(config, reactor.clock(), ClientRuntime.real(), (headers, data) -> false);
     }
 
     @AfterAll

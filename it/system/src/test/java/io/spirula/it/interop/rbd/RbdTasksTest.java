@@ -62,6 +62,11 @@ class RbdTasksTest {
     }
 
     @Test
+    void tasksAndTrashPurgesFreeADataPoolOrRaiseAHealthCheck() {
+        step("data_pools");
+    }
+
+    @Test
     void anImageThatMustStayIsLeftIntact() {
         step("refuse");
     }

@@ -23,27 +23,32 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** The commands of {@code rbd mirror snapshot schedule}. Source of their answers: the manager's module rbd_support. */
-public record MirrorScheduleCommands(
+/**
+ * The commands of {@code rbd mirror snapshot schedule} or {@code rbd trash purge schedule}. Source of their answers:
+ * the manager's module rbd_support.
+ */
+record ScheduleCommands(
+        ScheduleStore.Kind kind,
         RbdModuleConnection client,
         ClusterView cluster,
         LocalMonitorClient monitor,
         ModuleConfigKeyStore store,
         Clock clock) {
-    private static final String PREFIX = "rbd mirror snapshot schedule ";
     private static final int NAME_MAX = 1000;
     private static final DateTimeFormatter MINUTE =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    public void register(ManagerCommandDispatcher commands) {
-        commands.delegate(PREFIX + "add", client.handler(this::add));
-        commands.delegate(PREFIX + "remove", client.handler(this::remove));
-        commands.delegate(PREFIX + "list", client.handler(this::list));
-        commands.delegate(PREFIX + "status", client.handler(this::status));
+    void register(ManagerCommandDispatcher commands) {
+        commands.delegate(kind.commandPrefix() + "add", client.handler(this::add));
+        commands.delegate(kind.commandPrefix() + "remove", client.handler(this::remove));
+        commands.delegate(kind.commandPrefix() + "list", client.handler(this::list));
+        commands.delegate(
+                kind.commandPrefix() + "status", client.handler(isOfTrash() ? this::trashStatus : this::status));
     }
 
     /**
@@ -55,8 +60,8 @@ public record MirrorScheduleCommands(
     private record ResolvedLevelSpec(ScheduleLevelSpec level, ImageSpec spec) {}
 
     private CompletableFuture<CommandHandlerResult> add(CommandInvocation call, Predicate<ImageSpec> allowed) {
-        MirrorSnapshotSchedule.ScheduleInterval period =
-                MirrorSnapshotSchedule.ScheduleInterval.parse(call.string("interval"), call.string("start_time", ""));
+        RbdSchedule.ScheduleInterval period =
+                RbdSchedule.ScheduleInterval.parse(call.string("interval"), call.string("start_time", ""));
         return resolve(call, allowed)
                 .thenCompose(named -> change(named, allowed, old -> {
                     checkSizeLimit(call, named.level);
@@ -66,34 +71,34 @@ public record MirrorScheduleCommands(
 
     private void checkSizeLimit(CommandInvocation call, ScheduleLevelSpec level) {
         boolean[] isFull = {false};
-        monitor.runChargedTo(call.sender().name(), () -> isFull[0] = MirrorScheduleStore.isFull(store, level));
+        monitor.runChargedTo(call.sender().name(), () -> isFull[0] = ScheduleStore.isFull(store, kind, level));
         refuseIf(isFull[0], Errno.EDQUOT, "too many schedules: use one for the whole namespace or pool");
     }
 
     private CompletableFuture<CommandHandlerResult> remove(CommandInvocation call, Predicate<ImageSpec> allowed) {
-        MirrorSnapshotSchedule.ScheduleInterval period = call.has("interval")
-                ? MirrorSnapshotSchedule.ScheduleInterval.parse(call.string("interval"), call.string("start_time", ""))
+        RbdSchedule.ScheduleInterval period = call.has("interval")
+                ? RbdSchedule.ScheduleInterval.parse(call.string("interval"), call.string("start_time", ""))
                 : null;
         return resolve(call, allowed)
-                .thenCompose(named -> change(
-                        named, allowed, old -> period == null ? MirrorSnapshotSchedule.NONE : old.without(period)));
+                .thenCompose(named ->
+                        change(named, allowed, old -> period == null ? RbdSchedule.NONE : old.without(period)));
     }
 
     private CompletableFuture<CommandHandlerResult> change(
-            ResolvedLevelSpec named, Predicate<ImageSpec> allowed, UnaryOperator<MirrorSnapshotSchedule> how) {
+            ResolvedLevelSpec named, Predicate<ImageSpec> allowed, UnaryOperator<RbdSchedule> how) {
         named.spec.authorize(allowed);
-        return client.commit(() -> MirrorScheduleStore.write(
-                        store, named.level, how.apply(MirrorScheduleStore.latest(store, named.level))))
+        return client.commit(() -> ScheduleStore.write(
+                        store, kind, named.level, how.apply(ScheduleStore.latest(store, kind, named.level))))
                 .thenApply(committed -> CommandHandlerResult.text(""));
     }
 
     /**
-     * Handles {@code rbd mirror snapshot schedule list}: lists the schedule in effect for the named pool, namespace or
-     * image, and the schedules that are set below it.
+     * Handles {@code list}: lists the schedule in effect for the named pool, namespace or image, and the schedules that
+     * are set below it.
      */
     private CompletableFuture<CommandHandlerResult> list(CommandInvocation call, Predicate<ImageSpec> allowed) {
         return resolve(call, allowed).thenCompose(named -> {
-            MirrorScheduleStore schedules = MirrorScheduleStore.read(store);
+            ScheduleStore schedules = ScheduleStore.read(store, kind);
             ScheduleLevelSpec governing = schedules.governing(named.level);
             List<ScheduleLevelSpec> levels = schedules.all().keySet().stream()
                     .filter(level -> level.equals(governing) || named.level.contains(level))
@@ -141,7 +146,7 @@ public record MirrorScheduleCommands(
     private CompletableFuture<CommandHandlerResult> status(CommandInvocation call, Predicate<ImageSpec> allowed) {
         record Next(long minute, ImageSpec image) {}
         return resolve(call, allowed).thenCompose(named -> {
-            MirrorScheduleStore schedules = MirrorScheduleStore.read(store);
+            ScheduleStore schedules = ScheduleStore.read(store, kind);
             long now = clock.now().getEpochSecond() / 60;
             LongPredicate concerned = pool -> (named.level.depth() == 0 || named.level.pool() == pool)
                     && schedules.next(pool, now) < Long.MAX_VALUE;
@@ -164,6 +169,42 @@ public record MirrorScheduleCommands(
                                 .put("schedule_time", MINUTE.format(Instant.ofEpochSecond(60 * next.minute))));
                 return CommandOutputFormats.indented(Json.object().put("scheduled_images", entries));
             });
+        });
+    }
+
+    private boolean isOfTrash() {
+        return kind == ScheduleStore.Kind.TRASH_PURGE;
+    }
+
+    /** Handles {@code rbd trash purge schedule status}: lists the namespaces with the times of their next purges. */
+    private CompletableFuture<CommandHandlerResult> trashStatus(CommandInvocation call, Predicate<ImageSpec> allowed) {
+        return resolve(call, allowed).thenCompose(named -> {
+            ScheduleStore schedules = ScheduleStore.read(store, kind);
+            long now = clock.now().getEpochSecond() / 60;
+            List<Object> entries = new ArrayList<>();
+            CompletableFuture<Void> read = CompletableFuture.allOf();
+            for (Map.Entry<Long, String> pool : client.pools().entrySet()) {
+                Consumer<String> add = namespace -> {
+                    ScheduleLevelSpec level = ScheduleLevelSpec.of(pool.getKey(), namespace);
+                    long next = schedules.of(level).next(now);
+                    if (next < Long.MAX_VALUE
+                            && named.level.contains(level)
+                            && allowed.test(new ImageSpec(pool.getValue(), namespace, ""))) {
+                        entries.add(Json.object()
+                                .put("namespace", namespace)
+                                .put("pool_id", pool.getKey().toString())
+                                .put("pool_name", pool.getValue())
+                                .put("schedule_time", MINUTE.format(Instant.ofEpochSecond(60 * next))));
+                    }
+                };
+                if ((named.level.depth() == 0 || named.level.pool() == pool.getKey())
+                        && schedules.next(pool.getKey(), now) < Long.MAX_VALUE) {
+                    read = read.thenCompose(_ -> client.ask(images -> images.namespaces(pool.getValue())))
+                            .thenAccept(all -> all.forEach(add));
+                }
+            }
+            return read.thenApply(
+                    _ -> CommandOutputFormats.indented(Json.object().put("scheduled", entries)));
         });
     }
 
@@ -216,9 +257,20 @@ public record MirrorScheduleCommands(
         // The schedule of a namespace can be removed after the namespace.
         boolean needsCheck = !spec.image().isEmpty()
                 || !spec.namespace().isEmpty()
-                        && MirrorScheduleStore.latest(store, above).isEmpty();
+                        && ScheduleStore.latest(store, kind, above).isEmpty();
         if (!needsCheck) {
             return CompletableFuture.completedFuture(new ResolvedLevelSpec(above, spec));
+        }
+        if (isOfTrash()) {
+            if (!spec.image().isEmpty()) {
+                throw invalid(text, "image level is not allowed");
+            }
+            return client.ask(images -> images.namespaces(spec.pool())).thenApply(all -> {
+                if (!all.contains(spec.namespace())) {
+                    throw invalid(text, "namespace " + spec.namespace() + " does not exist");
+                }
+                return new ResolvedLevelSpec(above, spec);
+            });
         }
         return client.ask(images -> images.schedulable(spec)).handle((id, error) -> {
             if (error != null) {

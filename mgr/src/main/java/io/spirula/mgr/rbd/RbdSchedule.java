@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The times at which images get mirror snapshots. All times are minutes since 1970 in UTC. Source of the syntax:
- * pybind/mgr/rbd_support/schedule.py.
+ * The times at which images get mirror snapshots, or a trash is purged. All times are minutes since 1970 in UTC. Source
+ * of the syntax: pybind/mgr/rbd_support/schedule.py.
  */
-record MirrorSnapshotSchedule(List<ScheduleInterval> periods) {
-    static final MirrorSnapshotSchedule NONE = new MirrorSnapshotSchedule(List.of());
+record RbdSchedule(List<ScheduleInterval> periods) {
+    static final RbdSchedule NONE = new RbdSchedule(List.of());
 
     private static final int PERIODS_MAX = 64;
     private static final int HOUR = 60;
@@ -80,7 +80,7 @@ record MirrorSnapshotSchedule(List<ScheduleInterval> periods) {
     }
 
     /** Parses a schedule in the format of {@link #toString}, skipping invalid entries. */
-    static MirrorSnapshotSchedule parse(String stored) {
+    static RbdSchedule parse(String stored) {
         List<ScheduleInterval> periods = new ArrayList<>();
         for (String text : stored.split(",", -1)) {
             String[] words = text.split(" ", 2);
@@ -90,22 +90,22 @@ record MirrorSnapshotSchedule(List<ScheduleInterval> periods) {
                 // An administrator has changed the stored text by hand.
             }
         }
-        return new MirrorSnapshotSchedule(periods);
+        return new RbdSchedule(periods);
     }
 
     boolean isEmpty() {
         return periods.isEmpty();
     }
 
-    MirrorSnapshotSchedule with(ScheduleInterval period) {
+    RbdSchedule with(ScheduleInterval period) {
         List<ScheduleInterval> more = new ArrayList<>(without(period).periods);
         refuseIf(more.size() >= PERIODS_MAX, Errno.E2BIG, "a schedule has at most " + PERIODS_MAX + " intervals");
         more.add(period);
-        return new MirrorSnapshotSchedule(more);
+        return new RbdSchedule(more);
     }
 
-    MirrorSnapshotSchedule without(ScheduleInterval period) {
-        return new MirrorSnapshotSchedule(periods.stream()
+    RbdSchedule without(ScheduleInterval period) {
+        return new RbdSchedule(periods.stream()
                 .filter(p -> p.minutes != period.minutes
                         || p.first != period.first
                         || p.start.isEmpty() != period.start.isEmpty())

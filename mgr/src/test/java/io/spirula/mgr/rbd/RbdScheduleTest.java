@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class MirrorSnapshotScheduleTest {
+class RbdScheduleTest {
     private static final long NOON = Instant.parse("2030-03-05T12:00:00Z").getEpochSecond() / 60;
 
     @ParameterizedTest
@@ -23,25 +23,24 @@ class MirrorSnapshotScheduleTest {
         "1h,  0:20,                   1h 00:20:00,       2030-03-05T12:20:00Z",
     })
     void theNextTimeFollowsFromTheIntervalAndTheStart(String interval, String start, String stored, Instant next) {
-        MirrorSnapshotSchedule schedule =
-                MirrorSnapshotSchedule.NONE.with(MirrorSnapshotSchedule.ScheduleInterval.parse(interval, start));
-        assertThat(schedule).hasToString(stored).isEqualTo(MirrorSnapshotSchedule.parse(stored));
+        RbdSchedule schedule = RbdSchedule.NONE.with(RbdSchedule.ScheduleInterval.parse(interval, start));
+        assertThat(schedule).hasToString(stored).isEqualTo(RbdSchedule.parse(stored));
         assertThat(Instant.ofEpochSecond(60 * schedule.next(NOON))).isEqualTo(next);
     }
 
     @ParameterizedTest
     @CsvSource({"0m,''", "1s,''", "-1,''", "99999999999999999999d,''", "1h,25:00", "1h,noon", "1h,1:00+99"})
     void anInvalidPeriodIsRefused(String interval, String start) {
-        assertThatThrownBy(() -> MirrorSnapshotSchedule.ScheduleInterval.parse(interval, start))
+        assertThatThrownBy(() -> RbdSchedule.ScheduleInterval.parse(interval, start))
                 .isInstanceOf(CommandException.class);
     }
 
     @Test
     void theNearestScheduleReplacesThoseAboveIt() {
-        MirrorScheduleStore all = new MirrorScheduleStore(Map.of(
-                ScheduleLevelSpec.parse(""), MirrorSnapshotSchedule.parse("1h"),
-                ScheduleLevelSpec.of(1), MirrorSnapshotSchedule.parse("1d"),
-                ScheduleLevelSpec.of(1, "", "id"), MirrorSnapshotSchedule.parse("2h,7m")));
+        ScheduleStore all = new ScheduleStore(Map.of(
+                ScheduleLevelSpec.parse(""), RbdSchedule.parse("1h"),
+                ScheduleLevelSpec.of(1), RbdSchedule.parse("1d"),
+                ScheduleLevelSpec.of(1, "", "id"), RbdSchedule.parse("2h,7m")));
         assertThat(all.of(ScheduleLevelSpec.of(1, "", "id"))).hasToString("2h,7m");
         assertThat(all.of(ScheduleLevelSpec.of(1, "space", "id"))).hasToString("1d");
         assertThat(all.of(ScheduleLevelSpec.of(11, "", "id"))).hasToString("1h");
