@@ -9,6 +9,7 @@ import io.spirula.librados.RadosBuilder;
 import io.spirula.mgr.stats.PgMap;
 import io.spirula.mon.quorum.MonState;
 import io.spirula.osd.pg.PlacementGroup;
+import io.spirula.simulator.check.ExcusedObjects;
 import io.spirula.testing.rados.ClusterBlueprint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimCluster {
     private static final Duration FOR_EVER = Duration.ofDays(10);
 
+    private final ExcusedObjects excused = new ExcusedObjects();
     private final Simulation simulation;
     private final SimNetwork network;
     private final ClusterBlueprint blueprint;
@@ -241,5 +243,9 @@ public final class SimCluster {
         }
         pgMap().states().forEach((state, count) -> out.append(count + " " + state + ", "));
         return out + "after " + Duration.ofNanos(simulation.nowNanos());
+    }
+
+    public ExcusedObjects excused() {
+        return excused;
     }
 }

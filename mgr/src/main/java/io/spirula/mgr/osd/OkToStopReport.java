@@ -95,7 +95,7 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
         boolean tooFew = pool != null
                 && (isBelowMinSize(acting, pool)
                         || isBelowMinSize(complete, pool)
-                        || code != null && !isDecodable(complete, code));
+                        || code != null && !isDecodable(left(complete), code));
         boolean ok = pool != null && !inactive && !tooFew;
         note(pg, PgImpact.OK, ok);
         note(pg, PgImpact.NOT_OK, !ok);
@@ -116,7 +116,7 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
     }
 
     /** Returns a PG's acting set as pairs of OSD and shard, without holes. Replicated pools use {@code NO_SHARD}. */
-    private static List<PgShard> acting(PgStats stats, boolean hasShards) {
+    static List<PgShard> acting(PgStats stats, boolean hasShards) {
         List<Integer> acting = stats.mapping().acting();
         return IntStream.range(0, acting.size())
                 .filter(i -> acting.get(i) >= 0 && acting.get(i) != UpActing.NONE)
@@ -144,14 +144,11 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
         return stopsAny(members) && left < pool.minSize();
     }
 
-    /**
-     * Returns whether the data can be decoded from the shards on the OSDs that keep running. With lrc and shec,
-     * counting shards is not enough.
-     */
-    private boolean isDecodable(List<PgShard> members, ErasureCode code) {
+    /** Returns whether the data can be decoded from these shards. With lrc and shec, counting shards is not enough. */
+    static boolean isDecodable(Stream<PgShard> members, ErasureCode code) {
         Set<Integer> data = new TreeSet<>();
         IntStream.range(0, code.dataChunks()).forEach(i -> data.add(code.position(i)));
-        return code.isRecoverable(data, left(members).map(PgShard::shard).collect(Collectors.toSet()));
+        return code.isRecoverable(data, members.map(PgShard::shard).collect(Collectors.toSet()));
     }
 
     public boolean isOk() {

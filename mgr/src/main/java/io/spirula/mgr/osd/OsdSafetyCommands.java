@@ -19,6 +19,7 @@ import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -31,6 +32,7 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
         commands.on("osd purge", c -> destroyOrPurge(c, true));
         commands.on("osd safe-to-destroy", this::safeToDestroy);
         commands.on("osd ok-to-stop", this::okToStop);
+        commands.on("osd ok-to-replace", this::okToReplace);
     }
 
     private TreeSet<Integer> osds(List<String> ids) {
@@ -41,6 +43,21 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
                     "Expected option value to be integer, got '" + id + "'invalid osd id '" + id + "'");
         }
         return new TreeSet<>(OsdIdParser.all(ids, cluster.osdMap()));
+    }
+
+    private CommandHandlerResult okToReplace(CommandInvocation call) {
+        TreeSet<Integer> osds = osds(call.strings("ids"));
+        OsdMap map = cluster.osdMap();
+        osds.forEach(osd -> refuseIf(!map.exists(osd), Errno.ENOENT, "osd." + osd + " does not exist"));
+        PgsAtRisk risk = PgsAtRisk.of(osds, map, pgMap);
+        refuseIf(
+                !risk.isEmpty(),
+                Errno.EBUSY,
+                risk.describe()
+                        + " Keep the disks. Start the OSDs that are down, and wait until these PGs have recovered; 'ceph pg"
+                        + " explain PG' says what a PG waits for. If a disk cannot be read, 'ceph osd lost' gives its data up.");
+        return CommandHandlerResult.text(
+                "no PG needs the data of OSD(s) " + CommandOutputFormats.joined(List.copyOf(osds)));
     }
 
     private CommandHandlerResult okToStop(CommandInvocation call) {
@@ -120,7 +137,8 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
         SafeToDestroyReport sorted =
                 new SafeToDestroyReport(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), 0);
         int mappedPgs = 0;
-        boolean allClean = pgMap.states().keySet().stream().allMatch("active+clean"::equals);
+        boolean allClean = pgMap.states().keySet().stream().allMatch("active+clean"::equals)
+                && PgsAtRisk.of(unmapped(osds, pgMap), map, pgMap).isEmpty(); // The reports may be outdated.
         for (int osd : osds) {
             if (!map.exists(osd)) {
                 sorted.safe.add(osd);
@@ -142,6 +160,12 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
             }
         }
         return new SafeToDestroyReport(sorted.safe, sorted.active, sorted.missing, sorted.stored, mappedPgs);
+    }
+
+    private static Set<Integer> unmapped(Set<Integer> osds, PgMap pgMap) {
+        Set<Integer> rest = new TreeSet<>(osds);
+        pgMap.pgStats().values().forEach(stats -> stats.mapping().acting().forEach(rest::remove));
+        return rest;
     }
 
     /**
@@ -179,6 +203,8 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
         refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
         monitor.stageCommand(
                 purge ? "osd purge-actual" : "osd destroy-actual", Map.of("id", osd, "yes_i_really_mean_it", true));
-        return CommandHandlerResult.committed((purge ? "purged" : "destroyed") + " osd." + osd);
+        PgsAtRisk risk = PgsAtRisk.of(Set.of(osd), map, pgMap);
+        String warning = risk.isEmpty() ? "" : ". Do not erase its disk yet: " + risk.describe();
+        return CommandHandlerResult.committed((purge ? "purged" : "destroyed") + " osd." + osd + warning);
     }
 }

@@ -148,7 +148,25 @@ public final class PgStateExplainer {
     }
 
     private void down() {
-        List<Integer> blocking = stats.blockedBy();
+        List<Integer> replaced = stats.blockedBy().stream()
+                .filter(osd -> (map.isUp(osd) || !map.exists(osd))
+                        && map.osd(osd).info().formerStoreUntil() != 0)
+                .toList();
+        List<Integer> blocking = stats.blockedBy().stream()
+                .filter(osd -> !replaced.contains(osd))
+                .toList();
+        if (!replaced.isEmpty() && blocking.isEmpty()) {
+            say(
+                    "It cannot serve clients, because only the former disks of these OSDs may have the latest writes: %s.",
+                    osds(replaced));
+            removedOsds(replaced);
+            say(
+                    "If such a disk can be read, export the placement group from it and import it into any OSD, as"
+                            + " docs/operate/repair.md shows. After that, or to discard these writes, run"
+                            + " 'ceph osd lost %d --yes-i-really-mean-it'.",
+                    replaced.getFirst());
+            return;
+        }
         say(
                 "It cannot serve clients, because only OSDs that are down may have the latest writes: %s.",
                 blocking.isEmpty() ? "its primary has not reported which" : osds(blocking));

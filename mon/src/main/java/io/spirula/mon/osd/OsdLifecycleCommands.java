@@ -186,6 +186,12 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecretStore keys, Pe
             inc.xorState(osd, row.state());
             inc.putUuid(osd, Uuid.ZERO);
             inc.putWeight(osd, OsdMapEntry.OUT);
+            // PGs keep waiting for the writes that only this OSD has, until it is declared lost.
+            int lastEpoch = Math.max(row.info().downAt() - 1, row.info().formerStoreUntil());
+            if (lastEpoch > 0) {
+                inc.putLastCleanInterval(osd, lastEpoch, 0);
+                inc.putLost(osd, row.info().lostAt());
+            }
         });
     }
 

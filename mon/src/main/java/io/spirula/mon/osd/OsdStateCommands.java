@@ -9,6 +9,7 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.OsdIdParser;
+import io.spirula.common.maps.OsdInfo;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -192,16 +193,20 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
 
     private CommandHandlerResult lost(CommandInvocation call) {
         call.require("id");
-        OsdIdParser.of(call); // Refuses an invalid id before it asks for confirmation.
+        int osd = OsdIdParser.of(call); // Refuses an invalid id before it asks for confirmation.
         requireSure(
                 call,
                 "are you SURE?  this might mean real, permanent data loss.  pass --yes-i-really-mean-it if you"
                         + " really do.");
-        int osd = existing(call);
         OsdMap map = osdmap.pendingMap();
-        refuseIf(!map.isDown(osd), Errno.EBUSY, "osd." + osd + " is not down");
-        int downAt = map.osd(osd).info().downAt();
-        osdmap.change(inc -> inc.putLost(osd, downAt));
-        return CommandHandlerResult.committed("marked osd lost in epoch " + Integer.toUnsignedString(downAt));
+        OsdInfo info = map.osd(osd).info();
+        int formerStoreEnd = info.formerStoreUntil() == 0 ? 0 : info.formerStoreUntil() + 1;
+        if (formerStoreEnd == 0) {
+            refuseIf(!map.isDown(existing(call)), Errno.EBUSY, "osd." + osd + " is not down");
+        }
+        // Of an OSD that runs, only the former store is given up.
+        int lostAt = Math.max(formerStoreEnd, map.isUp(osd) ? info.lostAt() : info.downAt());
+        osdmap.change(inc -> inc.putLost(osd, lostAt));
+        return CommandHandlerResult.committed("marked osd lost in epoch " + Integer.toUnsignedString(lostAt));
     }
 }

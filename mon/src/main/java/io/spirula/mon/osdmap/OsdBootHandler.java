@@ -2,6 +2,7 @@ package io.spirula.mon.osdmap;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
+import io.spirula.common.maps.OsdInfo;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
@@ -122,6 +123,7 @@ final class OsdBootHandler {
         OsdXInfo xinfo = how.xinfo()
                 .withFeatures(
                         m.features() != 0 ? m.features() : session.connection().peerFeatures());
+        int formerStoreUntil = formerStoreUntil(row, m);
         osdmap.change(inc -> {
             inc.putUp(osd, session.addrs(), m.clusterAddrs(), m.heartbeatBackAddrs(), m.heartbeatFrontAddrs());
             if (row.uuid().isZero()) {
@@ -129,7 +131,9 @@ final class OsdBootHandler {
             }
             int begin = m.superblock().mounted();
             int end = m.superblock().cleanThru();
-            if (begin > row.info().lastCleanBegin()
+            if (formerStoreUntil != 0 || row.info().formerStoreUntil() != 0) {
+                inc.putLastCleanInterval(osd, formerStoreUntil, 0);
+            } else if (begin > row.info().lastCleanBegin()
                     || begin == row.info().lastCleanBegin() && end > row.info().lastCleanEnd()) {
                 inc.putLastCleanInterval(osd, begin, end);
             }
@@ -142,8 +146,26 @@ final class OsdBootHandler {
         booted.accept(osd);
     }
 
+    /** Returns the {@link OsdInfo#formerStoreUntil} of an OSD that boots. */
+    private int formerStoreUntil(OsdMapEntry row, OsdBoot m) {
+        int now = osdmap.map().epoch();
+        String stated = m.metadata().getOrDefault(OsdBoot.STORE_EPOCH, "");
+        int storeEpoch = stated.matches("[0-9]{1,9}") ? Math.min(now, Integer.parseInt(stated)) : 0;
+        OsdInfo info = row.info();
+        if (info.upFrom() == 0) { // The number is new, or was purged. The purged OSD itself may be returning.
+            return info.formerStoreUntil() == 0 ? 0 : storeEpoch;
+        }
+        if (storeEpoch >= info.upFrom()) {
+            return storeEpoch;
+        }
+        // A replaced store that returns knows nothing of its successor's intervals.
+        boolean wasDestroyed = row.uuid().isZero() || row.has(OsdState.NEW);
+        return wasDestroyed && storeEpoch < info.formerStoreUntil() ? now : info.formerStoreUntil();
+    }
+
     private static Map<String, String> metadata(MonSession session, OsdBoot m) {
         Map<String, String> metadata = new TreeMap<>(m.metadata());
+        metadata.remove(OsdBoot.STORE_EPOCH);
         metadata.put("front_addr", session.addrs().toString());
         metadata.put("back_addr", m.clusterAddrs().toString());
         metadata.put("hb_front_addr", m.heartbeatFrontAddrs().toString());

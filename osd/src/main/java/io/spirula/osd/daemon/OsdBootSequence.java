@@ -204,13 +204,20 @@ final class OsdBootSequence {
     }
 
     private void place() {
-        if (!placed && isRestored(core.map())) {
+        if (core.meta.isNew()) {
+            core.meta.saveStoreEpoch(core.map().epoch());
+        } else if (!placed && isRestored(core.map())) {
             phase = Phase.STOPPING;
             int alive = core.map().osd(core.whoami).info().upThru();
+            boolean isReplaced = core.map().osd(core.whoami).info().formerStoreUntil() >= core.meta.found();
             String why = "the store is as of epoch " + core.meta.found() + ", but osd." + core.whoami
                     + " was alive in epoch " + alive
-                    + ": it was restored from an old backup and lacks the writes acknowledged since; replace it with"
-                    + " 'ceph osd destroy' and --mkfs, see docs/operate/repair.md";
+                    + (isReplaced
+                            ? ": another store has replaced it; do not erase it while PGs are down or have unfound"
+                                    + " objects, but export these PGs from it"
+                            : ": it was restored from an old backup and lacks the writes acknowledged since; replace"
+                                    + " it with 'ceph osd destroy' and --mkfs")
+                    + ", see docs/operate/repair.md";
             core.failed.accept(OsdException.ofOldStore(why));
             return;
         }
@@ -267,6 +274,7 @@ final class OsdBootSequence {
         m.put("back_addr", core.network.cluster().addrs().toString());
         m.put("hb_front_addr", core.network.heartbeatFront().addrs().toString());
         m.put("hb_back_addr", core.network.heartbeatBack().addrs().toString());
+        m.put(OsdBoot.STORE_EPOCH, Integer.toString(core.meta.storeEpoch()));
         m.put("osd_objectstore", core.settings.objectStore());
         m.putAll(ReportedCephVersion.METADATA);
         m.put("default_device_class", core.settings.deviceClass());

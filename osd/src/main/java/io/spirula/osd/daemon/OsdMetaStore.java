@@ -1,6 +1,8 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.message.CompatSet;
@@ -39,6 +41,9 @@ public final class OsdMetaStore {
     private static final ObjectId INCREMENTAL = object("inc_osdmaps");
     private static final Bytes SUPERBLOCK_KEY = Bytes.of("superblock");
 
+    /** The key of the {@link #storeEpoch}. Its value is empty until the first boot. */
+    private static final Bytes STORE_EPOCH_KEY = Bytes.of("store_epoch");
+
     private final ObjectStore store;
     private final Map<Integer, OsdMap> decoded = new LinkedHashMap<>(64, 0.75f, true);
     /**
@@ -49,12 +54,14 @@ public final class OsdMetaStore {
 
     private final int found;
     private OsdSuperblock superblock;
+    private @Nullable Bytes storeEpoch;
     private boolean hasTrimmed;
 
     private OsdMetaStore(ObjectStore store, OsdSuperblock superblock) {
         this.store = store;
         found = superblock.newestMap();
         this.superblock = superblock;
+        storeEpoch = value(store, SUPERBLOCK, STORE_EPOCH_KEY);
     }
 
     private static ObjectId object(String name) {
@@ -80,6 +87,7 @@ public final class OsdMetaStore {
                 .add(CollectionId.META, new ObjectChange.Touch(FULL))
                 .add(CollectionId.META, new ObjectChange.Touch(INCREMENTAL))
                 .add(CollectionId.META, new ObjectChange.Touch(SUPERBLOCK))
+                .add(put(SUPERBLOCK, STORE_EPOCH_KEY, Bytes.EMPTY))
                 .add(put(SUPERBLOCK, SUPERBLOCK_KEY, OsdSuperblock.CODEC.toBytes(fresh)));
         store.submit(transaction, durable);
     }
@@ -114,6 +122,22 @@ public final class OsdMetaStore {
             throw new OsdException(
                     "the store belongs to cluster " + superblock.clusterFsid() + " and not to " + cluster);
         }
+    }
+
+    /** Returns whether no OSD has asked to be marked up with this store yet. */
+    boolean isNew() {
+        return storeEpoch != null && storeEpoch.isEmpty();
+    }
+
+    /** Returns the newest epoch before this store's first boot, or 0 if release 0.1.0 has created the store. */
+    int storeEpoch() {
+        return storeEpoch == null || storeEpoch.isEmpty() ? 0 : new Decoder(storeEpoch).i32();
+    }
+
+    /** Records the {@link #storeEpoch} of a new store. It becomes durable before any PG does. */
+    void saveStoreEpoch(int epoch) {
+        storeEpoch = new Encoder().u32(epoch).toBytes();
+        store.submit(new Transaction().add(put(SUPERBLOCK, STORE_EPOCH_KEY, storeEpoch)), () -> {});
     }
 
     public OsdSuperblock superblock() {

@@ -139,6 +139,12 @@ public record PgOsdMapView(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing 
         return map.osd(osd).info().lostAt();
     }
 
+    /** Returns whether the store that an OSD had in an epoch has been replaced or purged since. */
+    boolean hadOtherStore(int osd, int epoch) {
+        int until = map.osd(osd).info().formerStoreUntil();
+        return until != 0 && epoch <= until;
+    }
+
     /** Returns whether an OSD's store is full, so that nothing may be written to it. */
     boolean isFull(int osd) {
         return map.osd(osd).has(OsdState.FULL);

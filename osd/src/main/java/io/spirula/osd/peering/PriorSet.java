@@ -52,12 +52,29 @@ public record PriorSet(
                 pgDown = true;
                 blockedBy.putAll(mayReturn);
             }
+            if (interval.acting().stream().noneMatch(shard -> vouches(map, shard.osd(), interval))) {
+                for (PgShard shard : interval.acting()) {
+                    // Release 0.1.0 has left no trace of a purged OSD, so that nobody could declare it lost.
+                    if (map.exists(shard.osd()) || map.hadOtherStore(shard.osd(), interval.first())) {
+                        pgDown = true;
+                        blockedBy.put(shard.osd(), map.lostAt(shard.osd()));
+                    }
+                }
+            }
         }
         return new PriorSet(
                 Collections.unmodifiableSortedSet(probe),
                 Collections.unmodifiableSortedSet(down),
                 pgDown,
                 Collections.unmodifiableSortedMap(blockedBy));
+    }
+
+    /**
+     * Returns whether a member of an interval can tell which writes it had, or an administrator has given them up.
+     * Unlike in Ceph, an OSD with a new store cannot: it would report that there were none.
+     */
+    private static boolean vouches(PgOsdMapView map, int osd, PastIntervals.Interval interval) {
+        return map.isUp(osd) && !map.hadOtherStore(osd, interval.first()) || map.lostAt(osd) > interval.first();
     }
 
     /**

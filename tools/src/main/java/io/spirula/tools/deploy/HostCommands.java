@@ -190,7 +190,8 @@ record HostCommands(Deployment deployment) {
             deployment.retry(
                     "the data of " + name + " is on other hosts",
                     DRAIN,
-                    () -> deployment.cluster().run("osd safe-to-destroy", Map.of("ids", osds)));
+                    // With JSON output, the command succeeds even if the OSDs are not safe.
+                    () -> deployment.cluster().run("osd safe-to-destroy", Map.of("ids", osds, "format", "plain")));
         }
         String address = inventory.get(name);
         Host host = reachable(address);
@@ -200,17 +201,7 @@ record HostCommands(Deployment deployment) {
         if (deployment.hasMds(name)) {
             removeMds(host, name);
         }
-        for (String osd : osds) {
-            if (host != null) {
-                deployment.run(host, name, "stop osd." + osd, HostScript.STOP_OSD.with(osd));
-            }
-            deployment.retry("osd." + osd + " is removed", START, () -> {
-                deployment.cluster().run("osd down", Map.of("ids", List.of(osd)));
-                deployment
-                        .cluster()
-                        .run("osd purge", Map.of("id", Integer.parseInt(osd), "yes_i_really_mean_it", true));
-            });
-        }
+        osds.forEach(osd -> new OsdCommands(deployment).retire(host, name, osd, "osd purge"));
         if (deployment.monitors().contains(name)) {
             deployment.cluster().run("mon ok-to-rm", Map.of("id", name));
             deployment.cluster().run("mon rm", Map.of("name", name));

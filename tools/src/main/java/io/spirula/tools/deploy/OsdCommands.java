@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 record OsdCommands(Deployment deployment) {
     private static final Duration START = Duration.ofMinutes(2);
 
+    /** The time in which PGs peer and report after an OSD has stopped. */
+    private static final Duration REPORTS = Duration.ofSeconds(15);
+
     /** Adds an OSD on a disk or in a directory, or completes an interrupted run. */
     void add(String name, OsdLayout layout) {
         Host host = deployment.host(name);
@@ -70,19 +73,33 @@ record OsdCommands(Deployment deployment) {
         }
         if (!entry.path("uuid").asText().equals(uuid)
                 && !Deployment.texts(entry.path("state")).contains("destroyed")) {
-            // Fails if the data is not available without this OSD. The old disk is not used again.
+            deployment.retry("osd." + id + " can be replaced", REPORTS, () -> requireUnneeded(id));
             deployment.cluster().run("osd ok-to-stop", Map.of("ids", List.of(id)));
-            deployment.run(host, name, "stop osd." + id, HostScript.STOP_OSD.with(id));
-            deployment.retry("osd." + id + " is destroyed", START, () -> {
-                deployment.cluster().run("osd down", Map.of("ids", List.of(id)));
-                deployment
-                        .cluster()
-                        .run(
-                                "osd destroy",
-                                Map.of("id", Integer.parseInt(id), "force", true, "yes_i_really_mean_it", true));
-            });
+            retire(host, name, id, "osd destroy");
         }
         start(host, name, layout, uuid, Map.of("uuid", uuid, "id", Integer.parseInt(id)));
+    }
+
+    private void requireUnneeded(String id) {
+        deployment.cluster().run("osd ok-to-replace", Map.of("ids", List.of(id)));
+    }
+
+    /**
+     * Stops an OSD, and gives its disk up once no PG needs it. Only the answer for a stopped OSD stays true, because a
+     * running one may get the only copy of the next write.
+     *
+     * @param host the OSD's host; null if it does not answer
+     * @param command {@code osd destroy} or {@code osd purge}
+     */
+    void retire(@Nullable Host host, String name, String id, String command) {
+        if (host != null) {
+            deployment.run(host, name, "stop osd." + id, HostScript.STOP_OSD.with(id));
+        }
+        deployment.retry("no PG needs the stopped osd." + id, START, () -> {
+            deployment.cluster().run("osd down", Map.of("ids", List.of(id)));
+            requireUnneeded(id);
+            deployment.cluster().run(command, Map.of("id", Integer.parseInt(id), "yes_i_really_mean_it", true));
+        });
     }
 
     private void start(Host host, String name, OsdLayout layout, String uuid, Map<String, Object> osd) {

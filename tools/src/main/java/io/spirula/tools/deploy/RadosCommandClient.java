@@ -29,8 +29,8 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
     private static final ObjectMapper JSON = Jackson.mapper();
 
     /** The commands that the manager handles, and not the monitors. */
-    private static final Set<String> MANAGER =
-            Set.of("osd destroy", "osd purge", "osd ok-to-stop", "osd safe-to-destroy", "service dump");
+    private static final Set<String> MANAGER = Set.of(
+            "osd destroy", "osd purge", "osd ok-to-stop", "osd ok-to-replace", "osd safe-to-destroy", "service dump");
 
     private final Path conf;
     private @Nullable Rados rados;

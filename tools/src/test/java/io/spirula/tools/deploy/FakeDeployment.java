@@ -67,6 +67,9 @@ final class FakeDeployment {
         if (prefix.startsWith("config-key")) {
             return keyCommand(prefix, arguments);
         }
+        if (prefix.equals("osd safe-to-destroy") && !"plain".equals(arguments.get("format"))) {
+            return MissingNode.getInstance(); // As in Ceph, only the plain format has an exit code.
+        }
         if (prefix.contains("set") || prefix.contains("rm") || prefix.contains("destroy") || prefix.contains("new")) {
             changes.add(prefix);
         }

@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -76,5 +77,22 @@ class OsdCommandsTest {
         assertThatThrownBy(() -> osds.add("h1", at("/dev/sdb"))).hasMessageContaining("of another cluster");
         assertThatThrownBy(() -> osds.replace("1", at("/dev/sdb"))).hasMessageContaining("of another cluster");
         assertThat(fake.changes).isEmpty();
+    }
+
+    @Test
+    void aStoppedOsdThatAPgMayNeedIsNeitherReplacedNorRemoved() {
+        osd("old", "exists");
+        fake.answers.put("osd ok-to-replace", "pg 1.0 is down");
+        assertThatThrownBy(() -> osds.replace("1", at("/srv/new"))).hasMessageContaining("1.0 is down");
+        assertThat(fake.changes).isEmpty();
+        assertThatThrownBy(() -> new HostCommands(fake.deployment).remove("h2")).hasMessageContaining("1.0 is down");
+    }
+
+    @Test
+    void theOsdsOfAHostRunUntilTheirDataHasMoved() {
+        fake.answers.put("osd safe-to-destroy", "pgs currently mapped");
+        assertThatThrownBy(() -> new HostCommands(fake.deployment).remove("h2"))
+                .hasMessageContaining("currently mapped");
+        assertThat(fake.printed.toString(UTF_8)).doesNotContain("stop osd");
     }
 }

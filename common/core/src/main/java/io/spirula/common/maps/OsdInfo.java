@@ -47,4 +47,13 @@ public record OsdInfo(int lastCleanBegin, int lastCleanEnd, int upFrom, int upTh
     public OsdInfo withLostAt(int epoch) {
         return new OsdInfo(lastCleanBegin, lastCleanEnd, upFrom, upThru, downAt, epoch);
     }
+
+    /**
+     * Returns the last epoch in which this OSD's number belonged to a store that it no longer has, or 0 if there was
+     * none. The OSD knows nothing of the intervals that began up to then. Clients verify the map's encoding, so it can
+     * have no further field: the epoch is stored as a last clean interval without an end, which Ceph never writes.
+     */
+    public int formerStoreUntil() {
+        return lastCleanEnd == 0 ? lastCleanBegin : 0;
+    }
 }

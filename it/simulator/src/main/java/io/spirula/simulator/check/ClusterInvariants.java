@@ -113,13 +113,15 @@ public final class ClusterInvariants {
     }
 
     /**
-     * Inspects a cluster log entry, and fails the run if a scrub reports a PG stat mismatch. No injected fault excuses
-     * a mismatch, because PG stats are stored in the same transaction as the writes that they count. Nor does one
-     * excuse a write that a replica refuses as malformed, because the messenger's checksums catch damage on the way.
-     * After {@link #expectNoDamage}, a report of a damaged replica fails the run, too.
+     * Inspects a cluster log entry, and fails the run if a scrub reports a PG stat mismatch. No fault within the model
+     * excuses a mismatch, because PG stats are stored in the same transaction as the writes that they count. Nor does
+     * one excuse a write that a replica refuses as malformed, because the messenger's checksums catch damage on the
+     * way. After {@link #expectNoDamage}, a report of a damaged replica fails the run, too.
      */
     private void logged(LogEntry entry) {
         if (entry.text().contains(" : stat mismatch")
+                        && cluster.excused().pgs(cluster.osdMap()).stream()
+                                .noneMatch(pg -> entry.text().startsWith(pg + " "))
                 || entry.text().contains(" refuses a write of ")
                 || isUndamaged && entry.text().contains(" copy of ")) {
             cluster.simulation().fail(new SimulationFailure(entry.name() + " says: " + entry.text()));

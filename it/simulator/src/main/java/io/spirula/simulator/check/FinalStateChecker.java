@@ -97,7 +97,9 @@ public final class FinalStateChecker {
             boolean right = counted.get(ObjectStats.Counter.OBJECTS) == objects.size()
                     && counted.get(ObjectStats.Counter.BYTES) == bytes;
             // As in Ceph, a PG that was split or merged reports that its numbers are estimates until it is scrubbed.
-            if (!right && !pg.getValue().invalid().stats()) {
+            if (!right
+                    && !pg.getValue().invalid().stats()
+                    && !cluster.excused().pgs(cluster.osdMap()).contains(pg.getKey())) {
                 throw new SimulationFailure("pg " + id + " has " + objects.size() + " objects of " + bytes
                         + " bytes and the manager counts " + counted.get(ObjectStats.Counter.OBJECTS) + " of "
                         + counted.get(ObjectStats.Counter.BYTES));

@@ -1,5 +1,6 @@
 package io.spirula.simulator.check;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.simulator.SimulationFailure;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * A linearizability checker for one object. It keeps all histories that are consistent with the clients' operations and
@@ -53,6 +55,7 @@ public final class LinearizabilityChecker {
 
     private final String object;
     private final boolean inClientsOrder;
+    private BooleanSupplier isExcused = () -> false;
     private final SortedMap<Integer, InFlightOp> inFlight = new TreeMap<>();
     private final ArrayDeque<String> log = new ArrayDeque<>();
     private boolean dropsWrites;
@@ -112,6 +115,11 @@ public final class LinearizabilityChecker {
      */
     public void end(int id, ModeledOperation.Result result) {
         note(id + " ends: " + result);
+        if (isExcused.getAsBoolean()) {
+            pasts = Set.of();
+            inFlight.remove(id);
+            return;
+        }
         Set<Linearization> left = new LinkedHashSet<>();
         for (Linearization past : expanded()) {
             if (past.allows(id, result)) {
@@ -247,5 +255,10 @@ public final class LinearizabilityChecker {
             }
         }
         return true;
+    }
+
+    /** Accepts any reply once the object is among these. */
+    public void excuseIfAmong(ExcusedObjects excused) {
+        isExcused = () -> excused.contains(Bytes.of(object));
     }
 }

@@ -51,12 +51,14 @@ public final class FaultContext {
      */
     private record ActiveFault(int number, Runnable healing, boolean damages) {}
 
+    private record QueuedCommand(String json, Runnable ifAccepted) {}
+
     private final SimCluster cluster;
     private final CompletableFuture<Rados> operator;
     private final List<? extends CrashableClient> clients;
     private final Consumer<String> log;
     private final Set<ActiveFault> activeFaults = new LinkedHashSet<>();
-    private final ArrayDeque<String> commands = new ArrayDeque<>();
+    private final ArrayDeque<QueuedCommand> commands = new ArrayDeque<>();
     private final List<BooleanSupplier> cures = new ArrayList<>();
     /** The heads of the objects that were damaged since the cluster was last clean and repaired. */
     final Set<ObjectId> damagedHeads = new TreeSet<>();
@@ -67,7 +69,6 @@ public final class FaultContext {
     private boolean damaged;
     private boolean diskDamaged;
     private boolean outagesForbidden;
-    private boolean isBeyondModel;
     private long undisturbedUntil;
 
     /**
@@ -203,14 +204,10 @@ public final class FaultContext {
         return hasSpareCopy && !diskDamaged;
     }
 
-    /** Records that faults, each of which was fair, have together exceeded what the pool can survive. */
-    void leaveFaultModel(String why) {
+    /** Records that faults, each of which was fair, have together exceeded what one object can survive. */
+    void leaveFaultModel(ObjectId object, String why) {
         note("beyond the fault model: " + why);
-        isBeyondModel = true;
-    }
-
-    public boolean isBeyondModel() {
-        return isBeyondModel;
+        cluster.excused().add(object);
     }
 
     public boolean hasActiveFaults() {
@@ -282,20 +279,28 @@ public final class FaultContext {
 
     /** Sends a monitor command after all earlier ones have been answered. Error replies are logged and ignored. */
     void command(String prefix, Object... arguments) {
-        commands.add(MonCommandJson.json(prefix, arguments));
+        command(() -> {}, prefix, arguments);
+    }
+
+    /** Sends a command, and runs a task if it succeeds. */
+    void command(Runnable ifAccepted, String prefix, Object... arguments) {
+        commands.add(new QueuedCommand(MonCommandJson.json(prefix, arguments), ifAccepted));
         next();
     }
 
     private void next() {
         if (!commanding && !commands.isEmpty()) {
             commanding = true;
-            String json = commands.remove();
+            QueuedCommand command = commands.remove();
+            String json = command.json;
             note("command " + json);
             cluster.simulation()
                     .expect(json, operator.thenCompose(rados -> rados.async().monCommand(json)), outcome -> {
                         commanding = false;
                         if (outcome.code() != 0) {
                             note("refused with " + outcome.code() + ": " + outcome.status());
+                        } else {
+                            command.ifAccepted.run();
                         }
                         next();
                     });

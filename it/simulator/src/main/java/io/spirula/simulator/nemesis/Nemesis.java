@@ -27,6 +27,8 @@ public record Nemesis(String name, ReplicaImpact kind, int weight, FaultInjector
         DROPS_REQUESTS,
         /** A fault that moves data to other OSDs, which all continue to take part in writes. */
         MOVES_DATA,
+        /** An operator who erases the disks that the cluster calls unneeded. That is fair unless there is damage. */
+        REPLACES_DISKS,
         /** A fault that damages one copy or shard of some objects, which nobody notices before it is used. */
         DAMAGES_OBJECTS,
         /** A fault after which all of one OSD's replicas may be lost or old. */

@@ -5,6 +5,7 @@ import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.DAMAGES_OBJECTS
 import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.DROPS_REQUESTS;
 import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.KEEPS_OSDS_UP;
 import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.MOVES_DATA;
+import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.REPLACES_DISKS;
 import static io.spirula.simulator.nemesis.Nemesis.ReplicaImpact.TRANSIENT;
 
 import io.spirula.osd.store.memory.MemoryStore;
@@ -69,7 +70,9 @@ public final class NemesisCatalog {
             new Nemesis("mark-down", TRANSIENT, 1, AdminCommandFaults::markDown),
             new Nemesis("flags", KEEPS_OSDS_UP, 1, AdminCommandFaults::setFlag),
             new Nemesis("ask-manager", KEEPS_OSDS_UP, 1, AdminCommandFaults::askManager),
-            new Nemesis("pools", KEEPS_OSDS_UP, 1, AdminCommandFaults::otherPools));
+            new Nemesis("pools", KEEPS_OSDS_UP, 1, AdminCommandFaults::otherPools),
+            new Nemesis("replace-osd", REPLACES_DISKS, 1, DiskReplacement::withChecks),
+            new Nemesis("replace-by-force", DAMAGES_DISK, 1, DiskReplacement::byForce));
 
     /**
      * The additional kinds of faults for clusters with several OSDs per host. They are not in {@link #ALL}, because a

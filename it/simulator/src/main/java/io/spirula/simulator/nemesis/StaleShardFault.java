@@ -131,7 +131,8 @@ record StaleShardFault(boolean tears) implements Nemesis.FaultInjector {
                                 .containsAll(pg.members().others())
                         && context.damagedHeads.contains(object.withSnap(ObjectId.HEAD))
                         && Objects.equals(stale, osd.store().attribute(pg.collection(), object, BitRotFault.INFO))) {
-                    context.leaveFaultModel("osd." + osd.id() + " backfills alone without the writes to " + object);
+                    context.leaveFaultModel(
+                            object, "osd." + osd.id() + " backfills alone without the writes to " + object);
                 }
             }
             return true;

@@ -48,7 +48,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     /** The key under which the run's fault counts record how often {@code mark_unfound_lost} was run. */
     private static final String GIVEN_UP = "given-up";
 
-    /** The key that marks a run whose checks have failed after it had left the fault model. */
+    /** The key that counts a run in which an object has left the fault model. */
     private static final String BEYOND_MODEL = "beyond-the-model";
 
     private static final Duration BOOT = Duration.ofMinutes(2);
@@ -102,6 +102,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
                 .connectAsync();
         for (int i = 0; i < plan.objects; i++) {
             objects.add(new LinearizabilityChecker("o" + i, true));
+            objects.getLast().excuseIfAmong(cluster.excused());
         }
         var pool = new RandomOpClient.SharedPoolState(POOL, plan.changes, objects, this);
         SplittableRandom choices = new SplittableRandom(seed ^ 0xc11e47);
@@ -162,10 +163,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         try {
             run.run();
         } catch (SimulationFailure e) {
-            if (!run.context.isBeyondModel() || e.getCause() != null) { // No fault excuses an exception in a daemon.
-                throw new SimulationFailure(e.getMessage() + "\n" + run.story(), e);
-            }
-            run.faults.put(BEYOND_MODEL, 1);
+            throw new SimulationFailure(e.getMessage() + "\n" + run.story(), e);
         } catch (RuntimeException e) {
             throw new SimulationFailure("a task threw " + e + "\n" + run.story(), e);
         }
@@ -173,6 +171,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     }
 
     private Summary summary() {
+        if (!cluster.excused().isEmpty()) {
+            faults.put(BEYOND_MODEL, 1);
+        }
         String counts = answered + " operations, " + cluster.osdMap().epoch() + " map epochs, faults " + faults;
         return new Summary(
                 simulation.traceHash(), simulation.executedEvents(), answered, faults, simulation.summary(counts));

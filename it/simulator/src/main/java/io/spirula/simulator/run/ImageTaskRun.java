@@ -40,8 +40,9 @@ public final class ImageTaskRun {
 
     private static final int REMOVALS = 5;
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
-    private static final List<Nemesis> FAULTS =
-            NemesisCatalog.ALL.stream().filter(n -> !n.kind().damages()).toList();
+    private static final List<Nemesis> FAULTS = NemesisCatalog.ALL.stream()
+            .filter(n -> !n.kind().damages() && n.kind() != Nemesis.ReplicaImpact.REPLACES_DISKS)
+            .toList();
 
     private final Simulation simulation;
     private final RandomGenerator random;

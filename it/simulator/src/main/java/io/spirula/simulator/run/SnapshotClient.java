@@ -135,7 +135,7 @@ final class SnapshotClient extends SimClient {
         }
         String what = op + " on " + objects.get(object);
         begin(what, start(op, where, objects.get(object)), result -> {
-            if (!result.equals(effect.result())) {
+            if (!result.equals(effect.result()) && !cluster.excused().contains(objects.get(object))) {
                 throw new SimulationFailure(host + ": " + what + " is answered " + result + " and not "
                         + effect.result() + "; snapshots " + snapshots);
             }

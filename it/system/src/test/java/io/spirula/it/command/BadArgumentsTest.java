@@ -79,7 +79,7 @@ class BadArgumentsTest {
                             BadArguments.cases(described).stream(), BadArguments.casesOfThings(described).stream())
                     .filter(c -> upstream.containsKey(c.toString()) || !Ceph20Commands.hasCall(c.json()))
                     // Upstream Ceph does not have these commands.
-                    .filter(c -> Stream.of("pg explain", "mon backup", "what-if")
+                    .filter(c -> Stream.of("pg explain", "osd ok-to-replace", "mon backup", "what-if")
                             .noneMatch(prefix -> c.json().contains('"' + prefix + '"')))
                     .toList();
             assertThat(ours.stream().map(Object::toString))

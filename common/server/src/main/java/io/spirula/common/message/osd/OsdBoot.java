@@ -21,6 +21,9 @@ public record OsdBoot(
         Map<String, String> metadata,
         long features)
         implements Message {
+    /** The key in the metadata of the newest epoch before the store's first boot. Release 0.1.0 sends none. */
+    public static final String STORE_EPOCH = "store_epoch";
+
     public static final MessageType<OsdBoot> TYPE =
             new MessageType<>(71, "MOSDBoot", 7, 7, OsdBoot::encode, OsdBoot::decode);
 

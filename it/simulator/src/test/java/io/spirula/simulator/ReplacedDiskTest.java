@@ -1,0 +1,91 @@
+package io.spirula.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.CommandResult;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests a PG whose newest write is only on the disk of an OSD that is down. */
+class ReplacedDiskTest extends ErasureScenario {
+    private static final Bytes OLD = Bytes.of("old");
+    private static final Bytes NEW = Bytes.of("new");
+
+    /** Returns the OSD with the only copy. */
+    private SimOsd stopTheOnlyCopy() {
+        startReplicated(3);
+        command(MonCommandJson.json("osd pool set", "pool", "e", "var", "min_size", "val", "1"));
+        await(io.writeFull(OBJECT, OLD));
+        SimOsd only = osd(0);
+        List<SimOsd> others = List.of(osd(1), osd(2));
+        assertThat(okToReplace(only).code()).isZero();
+        others.forEach(SimOsd::crash);
+        await(io.writeFull(OBJECT, NEW));
+        assertThat(okToReplace(only).status()).contains(pg + " has no other complete copy");
+        assertThat(okToReplace(others.getFirst()).code()).isZero();
+        only.crash();
+        others.forEach(SimOsd::restart);
+        assertThat(okToReplace(only).status()).contains(pg + " is down");
+        return only;
+    }
+
+    private CommandResult ask(String prefix, Object... arguments) {
+        simulation.runFor(Duration.ofSeconds(40));
+        return await(client.mgrCommand(MonCommandJson.json(prefix, arguments), Bytes.EMPTY));
+    }
+
+    private CommandResult okToReplace(SimOsd osd) {
+        return ask("osd ok-to-replace", "ids", List.of(Integer.toString(osd.id())));
+    }
+
+    private void declareLost(SimOsd osd) {
+        command(MonCommandJson.json("osd lost", "id", osd.id(), "yes_i_really_mean_it", true));
+    }
+
+    private void remove(SimOsd osd) {
+        command(MonCommandJson.json("osd rm", "ids", List.of(Integer.toString(osd.id()))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, true", "true, false"})
+    void onlyOsdLostGivesTheWriteUp(boolean isRemoved, boolean getsNewDisk) {
+        SimOsd only = stopTheOnlyCopy();
+        if (isRemoved) {
+            remove(only);
+        }
+        if (getsNewDisk) {
+            only.replaceDisk();
+            for (int start = 0; start < 2; start++) {
+                only.crash();
+                only.restart();
+                await("the OSD is up", only::isActive);
+            }
+        }
+        assertThat(ask("pg explain", "pgid", pg).output().utf8())
+                .contains("former disks", "'ceph osd lost " + only.id());
+        declareLost(only);
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(OLD);
+    }
+
+    @Test
+    void aRemovedOsdReturnsWithTheWrite() {
+        SimOsd only = stopTheOnlyCopy();
+        remove(only);
+        simulation.runFor(Duration.ofSeconds(30));
+        only.restart();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEW);
+    }
+
+    @Test
+    void aForcedDestructionNamesThePg() {
+        SimOsd only = stopTheOnlyCopy();
+        assertThat(ask("osd destroy", "id", only.id(), "force", true).status())
+                .contains("Do not erase", pg + " is down");
+        declareLost(only);
+        assertThat(okToReplace(only).code()).isZero();
+    }
+}
