@@ -16,7 +16,7 @@ class ReplacedDiskTest extends ErasureScenario {
     private static final Bytes NEW = Bytes.of("new");
 
     /** Returns the OSD with the only copy. */
-    private SimOsd stopTheOnlyCopy() {
+    private SimOsd stopTheOnlyCopy(int writes) {
         startReplicated(3);
         command(MonCommandJson.json("osd pool set", "pool", "e", "var", "min_size", "val", "1"));
         await(io.writeFull(OBJECT, OLD));
@@ -24,7 +24,9 @@ class ReplacedDiskTest extends ErasureScenario {
         List<SimOsd> others = List.of(osd(1), osd(2));
         assertThat(okToReplace(only).code()).isZero();
         others.forEach(SimOsd::crash);
-        await(io.writeFull(OBJECT, NEW));
+        for (int i = 0; i < writes; i++) {
+            await(io.writeFull(OBJECT, NEW));
+        }
         assertThat(okToReplace(only).status()).contains(pg + " has no other complete copy");
         assertThat(okToReplace(others.getFirst()).code()).isZero();
         only.crash();
@@ -53,7 +55,7 @@ class ReplacedDiskTest extends ErasureScenario {
     @ParameterizedTest
     @CsvSource({"false, true", "true, true", "true, false"})
     void onlyOsdLostGivesTheWriteUp(boolean isRemoved, boolean getsNewDisk) {
-        SimOsd only = stopTheOnlyCopy();
+        SimOsd only = stopTheOnlyCopy(1);
         if (isRemoved) {
             remove(only);
         }
@@ -73,7 +75,7 @@ class ReplacedDiskTest extends ErasureScenario {
 
     @Test
     void aRemovedOsdReturnsWithTheWrite() {
-        SimOsd only = stopTheOnlyCopy();
+        SimOsd only = stopTheOnlyCopy(1);
         remove(only);
         simulation.runFor(Duration.ofSeconds(30));
         only.restart();
@@ -81,8 +83,42 @@ class ReplacedDiskTest extends ErasureScenario {
     }
 
     @Test
+    void theLossOfOneOsdDoesNotGiveUpTheWritesOfAnother() {
+        startReplicated(3);
+        command(MonCommandJson.json("osd pool set", "pool", "e", "var", "min_size", "val", "1"));
+        await(io.writeFull(OBJECT, OLD));
+        SimOsd dead = osd(0);
+        SimOsd stopped = osd(1);
+        SimOsd stale = osd(2);
+        stale.crash();
+        await(io.writeFull(OBJECT, NEW));
+        dead.crash();
+        stopped.crash();
+        stale.restart();
+        assertThat(okToReplace(dead).status()).contains(pg + " is down");
+        declareLost(dead);
+        assertThat(okToReplace(stopped).status()).contains(pg + " is down");
+        stopped.restart();
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(NEW);
+    }
+
+    @Test
+    void aLostOsdReturnsWithALogThatBeginsAfterTheOthersEnd() {
+        options.put("osd_min_pg_log_entries", "1");
+        options.put("osd_max_pg_log_entries", "2");
+        options.put("osd_pg_log_trim_min", "1");
+        SimOsd only = stopTheOnlyCopy(20);
+        declareLost(only);
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(OLD);
+        only.restart();
+        simulation.runFor(Duration.ofSeconds(60));
+        assertThat(osd(0)).isSameAs(only);
+        assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(OLD);
+    }
+
+    @Test
     void aForcedDestructionNamesThePg() {
-        SimOsd only = stopTheOnlyCopy();
+        SimOsd only = stopTheOnlyCopy(1);
         assertThat(ask("osd destroy", "id", only.id(), "force", true).status())
                 .contains("Do not erase", pg + " is down");
         declareLost(only);

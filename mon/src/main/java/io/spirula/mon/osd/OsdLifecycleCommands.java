@@ -16,6 +16,7 @@ import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
+import io.spirula.common.maps.OsdInfo;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
@@ -58,6 +59,12 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecretStore keys, Pe
                     Errno.EBUSY,
                     "cannot shrink max_osd to " + count + " because osd." + osd
                             + " (and possibly others) still in use");
+            OsdInfo info = map.osd(osd).info();
+            refuseIf(
+                    info.formerStoreUntil() != 0 && info.lostAt() <= info.formerStoreUntil(),
+                    Errno.EBUSY,
+                    "PGs may still wait for the removed osd." + osd + ": if all are active, run 'ceph osd lost " + osd
+                            + "'");
         }
         osdmap.change(inc -> inc.newMaxOsd((int) count));
         return CommandHandlerResult.committed("set new max_osd = " + count);

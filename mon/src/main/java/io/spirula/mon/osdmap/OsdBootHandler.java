@@ -19,10 +19,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the requests of OSDs to be marked up. Ceph: OSDMonitor::preprocess_boot, prepare_boot. */
 final class OsdBootHandler {
+    /** The entry of an OSD's metadata that identifies its store, followed by its {@link OsdInfo#formerStoreUntil}. */
+    static final String LAST_STORE = "last_store";
+
     private final OsdmapService osdmap;
     private final PaxosProposalQueue proposals;
     private final LogService log;
@@ -123,7 +127,7 @@ final class OsdBootHandler {
         OsdXInfo xinfo = how.xinfo()
                 .withFeatures(
                         m.features() != 0 ? m.features() : session.connection().peerFeatures());
-        int formerStoreUntil = formerStoreUntil(row, m);
+        int formerStoreUntil = formerStoreUntil(osd, row, m);
         osdmap.change(inc -> {
             inc.putUp(osd, session.addrs(), m.clusterAddrs(), m.heartbeatBackAddrs(), m.heartbeatFrontAddrs());
             if (row.uuid().isZero()) {
@@ -142,18 +146,26 @@ final class OsdBootHandler {
             }
             inc.putXinfo(osd, xinfo);
         });
-        osdmap.rememberMetadata(osd, metadata(session, m));
+        Map<String, String> metadata = metadata(session, m);
+        metadata.put(LAST_STORE, storeName(m) + formerStoreUntil);
+        osdmap.rememberMetadata(osd, metadata);
         booted.accept(osd);
     }
 
     /** Returns the {@link OsdInfo#formerStoreUntil} of an OSD that boots. */
-    private int formerStoreUntil(OsdMapEntry row, OsdBoot m) {
+    private int formerStoreUntil(int osd, OsdMapEntry row, OsdBoot m) {
         int now = osdmap.map().epoch();
         String stated = m.metadata().getOrDefault(OsdBoot.STORE_EPOCH, "");
         int storeEpoch = stated.matches("[0-9]{1,9}") ? Math.min(now, Integer.parseInt(stated)) : 0;
         OsdInfo info = row.info();
         if (info.upFrom() == 0) { // The number is new, or was purged. The purged OSD itself may be returning.
-            return info.formerStoreUntil() == 0 ? 0 : storeEpoch;
+            String last = osdmap.storedMetadata(osd).getOrDefault(LAST_STORE, storeName(m) + storeEpoch);
+            if (info.formerStoreUntil() == 0) {
+                return 0;
+            }
+            return last.matches(Pattern.quote(storeName(m)) + "[0-9]{1,9}")
+                    ? Integer.parseInt(last.substring(storeName(m).length()))
+                    : now;
         }
         if (storeEpoch >= info.upFrom()) {
             return storeEpoch;
@@ -161,6 +173,10 @@ final class OsdBootHandler {
         // A replaced store that returns knows nothing of its successor's intervals.
         boolean wasDestroyed = row.uuid().isZero() || row.has(OsdState.NEW);
         return wasDestroyed && storeEpoch < info.formerStoreUntil() ? now : info.formerStoreUntil();
+    }
+
+    private static String storeName(OsdBoot m) {
+        return m.superblock().osdFsid() + " " + m.metadata().getOrDefault(OsdBoot.STORE_EPOCH, "0") + " ";
     }
 
     private static Map<String, String> metadata(MonSession session, OsdBoot m) {

@@ -461,6 +461,13 @@ public final class OsdmapService extends PaxosService {
     }
 
     public Map<String, String> metadata(int osd) {
+        Map<String, String> reported = new TreeMap<>(storedMetadata(osd));
+        reported.remove(OsdBootHandler.LAST_STORE);
+        return reported;
+    }
+
+    /** Returns the metadata of the last boot with this number, which outlives the OSD, with the monitors' own entry. */
+    Map<String, String> storedMetadata(int osd) {
         return DaemonMetadata.decode(store().get(METADATA, Integer.toString(osd)));
     }
 

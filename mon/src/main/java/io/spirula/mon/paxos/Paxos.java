@@ -152,9 +152,14 @@ public final class Paxos {
 
     /** Reads the persistent state of Paxos again after a commit. */
     void committed() {
+        long before = record.lastCommitted();
+        reload();
+        Invariant.check(record.lastCommitted() >= before, "no commit is undone", record.lastCommitted());
+    }
+
+    /** Reads the persistent state of Paxos again, which a synchronization may have replaced with an older one. */
+    void reload() {
         PersistentPaxosState stored = PersistentPaxosState.load(store);
-        Invariant.check(
-                stored.lastCommitted() >= record.lastCommitted(), "no commit is undone", stored.lastCommitted());
         record = new PersistentPaxosState(
                 stored.firstCommitted(),
                 stored.lastCommitted(),

@@ -138,7 +138,7 @@ public final class PaxosDriver {
 
     /** Reads the store again after its contents were replaced without a quorum. */
     public void reload() {
-        paxos.committed();
+        paxos.reload();
     }
 
     /** Handles a message of the current quorum. Drops messages of other elections. */

@@ -53,9 +53,13 @@ record ActingSetChoice(
         }
         PgShard authority =
                 Collections.max(candidates.entrySet(), byAuthority(self)).getKey();
+        // An OSD that was declared lost may have trimmed the entries of divergent writes. Only backfill undoes those.
+        EVersion head = Objects.requireNonNull(candidates.get(authority)).lastUpdate();
+        TreeMap<PgShard, PgInfo> usable = new TreeMap<>(infos);
+        usable.values().removeIf(info -> info.logTail().compareTo(head) > 0);
         return map.redundancy().isReplicated()
-                ? choose(authority, map, infos, costs)
-                : chooseShards(authority, map, infos);
+                ? choose(authority, map, usable, costs)
+                : chooseShards(authority, map, usable);
     }
 
     /**

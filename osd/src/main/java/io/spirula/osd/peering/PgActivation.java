@@ -78,6 +78,7 @@ final class PgActivation {
             core.peerInfo.put(peer, upToDate(theirs, theirMissing));
             return;
         } else if (core.log.tail().compareTo(theirs.lastUpdate()) > 0
+                || theirs.logTail().compareTo(core.log.head()) > 0
                 || theirs.lastBackfill().equals(ObjectId.MIN)
                 || core.backfillTargets.contains(peer) && theirs.lastBackfill().max()) {
             // No part of the log helps this replica: all objects are copied, from the first one on.

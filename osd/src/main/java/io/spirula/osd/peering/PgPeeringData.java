@@ -377,7 +377,7 @@ final class PgPeeringData {
 
     /** On a stray OSD: rolls back the writes after {@code version}, and marks the PG's statistics as estimates. */
     void undoAfter(EVersion version) {
-        if (info.lastUpdate().compareTo(version) > 0) {
+        if (info.lastUpdate().compareTo(version) > 0 && log.tail().compareTo(version) <= 0) {
             merge().rewind(version);
             takeStats(info.stats().withStats(info.stats().stats(), true));
             updateInfoFromLog();

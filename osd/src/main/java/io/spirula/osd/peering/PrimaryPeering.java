@@ -189,9 +189,9 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
                 .removeIf(e -> core.map.upFrom(e.getKey().osd()) <= e.getValue().lastEpochStarted());
         EcCommonLogHead head =
                 EcCommonLogHead.of(candidates, authority, log, redundancy, restarted.keySet(), core.map.minSize());
-        if (waitingForAll(prior).pgDown()
-                && !head.isCertain(infos, core.info.history().lastEpochStarted(), redundancy)) {
-            return new PeeringState.Down(waitingForAll(prior));
+        PriorSet absent = waitingForAll(prior).waitingForReplaced(core.map);
+        if (absent.pgDown() && !head.isCertain(infos, core.info.history().lastEpochStarted(), redundancy)) {
+            return new PeeringState.Down(absent);
         }
         // A restarted member may have lost a write that was acknowledged, and that just enough others have. Keeping a
         // write without a spare shard is safe only if no shard has unnoticed damage.

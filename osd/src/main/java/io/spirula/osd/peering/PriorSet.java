@@ -15,16 +15,22 @@ import java.util.TreeSet;
  *
  * @param probe the OSDs that are up and may know of writes
  * @param down the OSDs that may know of writes and are down
+ * @param replaced the OSDs whose former stores may know of writes, and have not been declared lost
  * @param blockedBy the OSDs whose return, or loss, could unblock the PG, with the epoch in which each was last declared
  *     lost
  */
 public record PriorSet(
-        SortedSet<PgShard> probe, SortedSet<Integer> down, boolean pgDown, SortedMap<Integer, Integer> blockedBy) {
+        SortedSet<PgShard> probe,
+        SortedSet<Integer> down,
+        SortedSet<Integer> replaced,
+        boolean pgDown,
+        SortedMap<Integer, Integer> blockedBy) {
 
     static PriorSet of(PgOsdMapView map, PastIntervals past, int lastEpochStarted) {
         TreeSet<PgShard> probe = map.shards(map.acting());
         probe.addAll(map.shards(map.up()));
         TreeSet<Integer> down = new TreeSet<>();
+        TreeSet<Integer> replaced = new TreeSet<>();
         TreeMap<Integer, Integer> blockedBy = new TreeMap<>();
         boolean pgDown = false;
         List<PastIntervals.Interval> newestFirst = past.intervals().reversed();
@@ -52,29 +58,36 @@ public record PriorSet(
                 pgDown = true;
                 blockedBy.putAll(mayReturn);
             }
-            if (interval.acting().stream().noneMatch(shard -> vouches(map, shard.osd(), interval))) {
-                for (PgShard shard : interval.acting()) {
-                    // Release 0.1.0 has left no trace of a purged OSD, so that nobody could declare it lost.
-                    if (map.exists(shard.osd()) || map.hadOtherStore(shard.osd(), interval.first())) {
-                        pgDown = true;
-                        blockedBy.put(shard.osd(), map.lostAt(shard.osd()));
-                    }
+            boolean isKnown = interval.acting().stream().anyMatch(shard -> vouches(map, shard.osd(), interval));
+            for (PgShard shard : interval.acting()) {
+                int osd = shard.osd();
+                if (map.lostAt(osd) > interval.first()) {
+                    continue;
+                }
+                if (map.hadOtherStore(osd, interval.first())) {
+                    replaced.add(osd);
+                }
+                // Release 0.1.0 has left no trace of a purged OSD, so that nobody could declare it lost.
+                if (!isKnown && (map.exists(osd) || replaced.contains(osd))) {
+                    pgDown = true;
+                    blockedBy.put(osd, map.lostAt(osd));
                 }
             }
         }
         return new PriorSet(
                 Collections.unmodifiableSortedSet(probe),
                 Collections.unmodifiableSortedSet(down),
+                Collections.unmodifiableSortedSet(replaced),
                 pgDown,
                 Collections.unmodifiableSortedMap(blockedBy));
     }
 
     /**
-     * Returns whether a member of an interval can tell which writes it had, or an administrator has given them up.
-     * Unlike in Ceph, an OSD with a new store cannot: it would report that there were none.
+     * Returns whether a member of an interval can tell which writes it had. Unlike in Ceph, an OSD with a new store
+     * cannot: it would report that there were none.
      */
     private static boolean vouches(PgOsdMapView map, int osd, PastIntervals.Interval interval) {
-        return map.isUp(osd) && !map.hadOtherStore(osd, interval.first()) || map.lostAt(osd) > interval.first();
+        return map.isUp(osd) && !map.hadOtherStore(osd, interval.first());
     }
 
     /**
@@ -88,7 +101,14 @@ public record PriorSet(
                 mayReturn.put(osd, map.lostAt(osd));
             }
         }
-        return new PriorSet(probe, down, !mayReturn.isEmpty(), Collections.unmodifiableSortedMap(mayReturn));
+        return new PriorSet(probe, down, replaced, !mayReturn.isEmpty(), Collections.unmodifiableSortedMap(mayReturn));
+    }
+
+    /** Returns a copy of this prior set that is also blocked by the OSDs whose stores were replaced. */
+    PriorSet waitingForReplaced(PgOsdMapView map) {
+        TreeMap<Integer, Integer> all = new TreeMap<>(blockedBy);
+        replaced.forEach(osd -> all.put(osd, map.lostAt(osd)));
+        return new PriorSet(probe, down, replaced, !all.isEmpty(), Collections.unmodifiableSortedMap(all));
     }
 
     /**
@@ -97,7 +117,9 @@ public record PriorSet(
      */
     boolean isAffectedBy(PgOsdMapView map) {
         return probe.stream().anyMatch(shard -> !map.isUp(shard.osd()))
-                || down.stream().anyMatch(osd -> map.isUp(osd) || !map.exists(osd) && blockedBy.containsKey(osd))
+                || down.stream()
+                        .anyMatch(osd -> map.isUp(osd)
+                                || !map.exists(osd) && blockedBy.containsKey(osd) && !replaced.contains(osd))
                 || blockedBy.entrySet().stream().anyMatch(e -> map.lostAt(e.getKey()) != e.getValue());
     }
 }
