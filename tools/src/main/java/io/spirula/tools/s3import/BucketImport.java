@@ -73,7 +73,12 @@ final class BucketImport {
         lock.acquire(found);
         requireSameSource(found);
         suspendLifecycle(found, true);
-        bucket = configurations.applyTo(found);
+        try {
+            bucket = configurations.applyTo(found);
+        } catch (RuntimeException e) {
+            warnOfSuspendedRules(found);
+            throw e;
+        }
         objects = context.gateway().objects(bucket);
         verification = new ImportVerification(context, report, objects);
         start = context.gateway().clock().now();
@@ -131,12 +136,16 @@ final class BucketImport {
                     hasListObjectsV2() ? SourceListing.Method.OBJECTS_V2 : SourceListing.Method.OBJECTS_IN_OTHER_PAGES);
             requireLock();
         } catch (RuntimeException e) {
-            if (bucket.document(LifecycleConfiguration.DOCUMENT) != null) {
-                report.warning("lifecycle", "the rules stay suspended until a run reaches the end of the bucket");
-            }
+            warnOfSuspendedRules(bucket);
             throw e;
         }
         suspendLifecycle(bucket, false);
+    }
+
+    private void warnOfSuspendedRules(Bucket known) {
+        if (known.document(LifecycleConfiguration.DOCUMENT) != null) {
+            report.warning("lifecycle", "the rules stay suspended until a run reaches the end of the bucket");
+        }
     }
 
     /** An import that has lost the lock must neither abort its successor's uploads nor resume the lifecycle rules. */
@@ -174,8 +183,9 @@ final class BucketImport {
     private boolean hasListObjectsV2() {
         try {
             context.source()
-                    .document("/" + UriEncoding.encode(sourceBucket) + "?encoding-type=url&list-type=2&max-keys=1&prefix="
-                            + UriEncoding.encode(context.options().prefix()));
+                    .document(
+                            "/" + UriEncoding.encode(sourceBucket) + "?encoding-type=url&list-type=2&max-keys=1&prefix="
+                                    + UriEncoding.encode(context.options().prefix()));
             return true;
         } catch (SourceException e) {
             if (e.isUnsupported()) {
@@ -191,15 +201,18 @@ final class BucketImport {
 
     /**
      * Lists the source in another way, and copies what is missing here. Servers skip entries at the ends of pages, so
-     * the listing that was copied cannot show that the copy is complete. After an error, it is known not to be.
+     * the listing that was copied cannot show that the copy is complete.
      */
     private void copyOverlooked(SourceListing.Method method) {
         SourceListing other = list(context.options().prefix(), method);
-        while (other.hasNext() && !report.hasErrors()) {
+        while (other.hasNext()) {
             report.requireRunning();
             Map<String, SourceVersion> missing = new TreeMap<>();
-            List<SourceVersion> page =
-                    other.next().stream().flatMap(List::stream).toList();
+            List<SourceVersion> page = other.next().stream()
+                    .flatMap(List::stream)
+                    .filter(listed -> !report.hasFailed(listed.key()))
+                    .toList();
+            Map<SourceVersion, ObjectVersion> unvisited = new HashMap<>();
             context.await(() -> AsyncLoop.each(
                     page,
                     LOOKUPS,
@@ -210,9 +223,18 @@ final class BucketImport {
                                 if (found == null
                                         || found.isImported() && !listed.hasData(found.size(), found.etag())) {
                                     missing.put(listed.key(), listed);
+                                } else if (found.isImported()
+                                        && verification.mayBeUnlisted(listed)
+                                        && listed.isCopiedAs(found)) {
+                                    unvisited.put(listed, found);
                                 }
                             })));
             missing.values().forEach(this::copyKeyOf);
+            unvisited.forEach((listed, found) -> attempt(listed, () -> {
+                if (update(listed, found)) {
+                    report.count(ImportReport.Outcome.UPDATED);
+                }
+            }));
         }
     }
 
@@ -243,6 +265,11 @@ final class BucketImport {
         }
         if (!isListed) {
             report.error(missing, "one listing of the source has it, but not the list of its key's versions");
+        } else if (missing.id().isEmpty()) {
+            ObjectVersion current = context.await(() -> objects.find(Bytes.of(missing.key()), null));
+            if (current == null || !missing.hasData(current.size(), current.etag())) {
+                report.warning(missing, "another version is the current one here");
+            }
         }
     }
 
@@ -302,18 +329,22 @@ final class BucketImport {
     }
 
     private void importOrReport(PlannedVersion planned) {
+        attempt(planned.source(), () -> importVersion(planned));
+    }
+
+    private void attempt(SourceVersion version, Runnable work) {
         report.requireRunning();
         try {
-            importVersion(planned);
+            work.run();
         } catch (SourceException e) {
             report.requireRunning();
-            report.error(planned.source(), e.getMessage());
+            report.error(version, e.getMessage());
             listing.requireAvailable();
         } catch (S3Exception e) {
             if (e.error() == S3Error.QUOTA_EXCEEDED) {
                 throw e;
             }
-            report.error(planned.source(), e.getMessage());
+            report.error(version, e.getMessage());
         }
     }
 
@@ -324,7 +355,7 @@ final class BucketImport {
             report.warning(version, "a client has written it here, and that object is kept");
         } else if (stored != null && version.isCopiedAs(stored)) {
             verification.expect(version);
-            boolean changed = !version.deleteMarker() && !context.options().onlyNew() && update(version, stored);
+            boolean changed = update(version, stored);
             report.count(changed ? ImportReport.Outcome.UPDATED : ImportReport.Outcome.UNCHANGED);
         } else {
             new VersionCopy(context, report, sourceBucket, bucket, planned).run();
@@ -335,6 +366,9 @@ final class BucketImport {
 
     /** Follows the source's tags and locks. Returns whether they have changed. */
     private boolean update(SourceVersion version, ObjectVersion stored) {
+        if (version.deleteMarker() || context.options().onlyNew()) {
+            return false;
+        }
         SourceServer source = context.source();
         TagsAndLocks wanted =
                 TagsAndLocks.read(source, sourceBucket, version, VersionCopy.peek(source, sourceBucket, version));

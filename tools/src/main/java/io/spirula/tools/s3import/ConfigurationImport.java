@@ -125,7 +125,7 @@ final class ConfigurationImport {
             try {
                 copy(configuration, reload(bucket));
             } catch (SourceException | S3Exception e) {
-                if (PROTECTING.contains(configuration.name)) {
+                if (PROTECTING.contains(configuration.name) && !isSetHere(configuration.name, reload(bucket))) {
                     throw SourceException.permanent(configuration.name + ": " + e.getMessage());
                 }
                 report.error(configuration.name, e.getMessage());
@@ -133,6 +133,13 @@ final class ConfigurationImport {
         }
         NOT_COPIED.forEach(this::warnIfSet);
         return reload(bucket);
+    }
+
+    /** Returns whether the bucket has a configuration that no import has copied. */
+    private boolean isSetHere(String name, Bucket bucket) {
+        String here = document(bucket, name);
+        String last = context.await(() -> context.gateway().settings(bucket).find(KIND, name));
+        return !here.isEmpty() && (last == null || !last.equals(STORING) && !last.endsWith(hash(here)));
     }
 
     private Bucket reload(Bucket bucket) {

@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -26,12 +27,14 @@ final class ImportReport {
     }
 
     private static final int WARNINGS_OF_A_KIND_MAX = 20;
+    private static final int FAILED_KEYS_MAX = 10_000;
 
     private final String bucket;
     private final PrintStream err;
     private final long startNanos = System.nanoTime();
     private final Map<Outcome, Long> counts = new ConcurrentHashMap<>();
     private final Map<String, Long> warnings = new ConcurrentSkipListMap<>();
+    private final Set<String> failedKeys = ConcurrentHashMap.newKeySet();
     private final LongAdder bytes = new LongAdder();
     private final AtomicReference<@Nullable RuntimeException> stopped = new AtomicReference<>();
 
@@ -51,6 +54,9 @@ final class ImportReport {
     /** Reports something that was not imported. The command then fails. */
     void error(Object subject, @Nullable String reason) {
         count(Outcome.FAILED);
+        if (subject instanceof SourceVersion version && failedKeys.size() < FAILED_KEYS_MAX) {
+            failedKeys.add(version.key());
+        }
         print("ERROR: ", subject + ": " + reason);
     }
 
@@ -63,6 +69,11 @@ final class ImportReport {
 
     void note(String text) {
         print("NOTE: ", text);
+    }
+
+    /** Returns whether an error has named a version of this key. Only the first such keys are remembered. */
+    boolean hasFailed(String key) {
+        return failedKeys.contains(key);
     }
 
     boolean hasErrors() {

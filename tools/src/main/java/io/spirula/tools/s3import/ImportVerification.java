@@ -10,6 +10,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -27,6 +28,7 @@ final class ImportVerification {
     private final BucketObjects objects;
     private final long[] sums = new long[SLOTS];
     private final int[] counts = new int[SLOTS];
+    private final BitSet surplus = new BitSet();
 
     ImportVerification(ImportContext context, ImportReport report, BucketObjects objects) {
         this.context = context;
@@ -70,6 +72,7 @@ final class ImportVerification {
             }
         });
         // A slot with a surplus has versions that the source returns but does not list.
+        IntStream.range(0, SLOTS).filter(slot -> counts[slot] < 0).forEach(surplus::set);
         long differing = IntStream.range(0, SLOTS)
                 .filter(slot -> sums[slot] != 0 && counts[slot] >= 0)
                 .count();
@@ -78,6 +81,11 @@ final class ImportVerification {
                     "verification",
                     "versions of at least " + differing + " keys were deleted or replaced here meanwhile");
         }
+    }
+
+    /** Returns whether {@link #run} may have found this version here although it was not expected. */
+    boolean mayBeUnlisted(SourceVersion version) {
+        return surplus.get(slot(version));
     }
 
     private void eachImported(boolean isVersioned, Consumer<SourceVersion> visitor) {

@@ -50,8 +50,8 @@ final class SourceListing {
     SourceListing(SourceServer server, String bucket, String prefix, Method method) {
         this.server = server;
         isVersioned = method == Method.VERSIONS || method == Method.VERSIONS_IN_OTHER_PAGES;
-        request = "/" + UriEncoding.encode(bucket) + (isVersioned ? "?versions&" : "?") + "encoding-type=url&" + method.query + "prefix="
-                + UriEncoding.encode(prefix);
+        request = "/" + UriEncoding.encode(bucket) + (isVersioned ? "?versions&" : "?") + "encoding-type=url&"
+                + method.query + "prefix=" + UriEncoding.encode(prefix);
     }
 
     boolean hasNext() {
