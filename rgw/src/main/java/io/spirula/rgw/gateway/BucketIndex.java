@@ -254,7 +254,7 @@ record BucketIndex(
             condition.accept(old);
             S3Error.OPERATION_ABORTED.throwIf(old.hasLock());
             RowCompareAndSet change = new RowCompareAndSet(key);
-            ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, false), change);
+            ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, true), change);
             change.replace(BucketIndexEntry.CELL, stored, new BucketIndexEntry(version, "").toBytes());
             // The upkeep of backtraces finds the blobs of a new version only if the change has its list of parts.
             CompletableFuture<?> listed = old.content().place() == DataLayout.PARTS

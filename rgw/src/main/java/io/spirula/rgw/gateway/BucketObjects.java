@@ -122,12 +122,26 @@ public final class BucketObjects {
      */
     public CompletableFuture<ObjectVersion> put(
             Bytes key, NewObjectMetadata draft, ByteSource body, Consumer<@Nullable ObjectVersion> condition) {
+        return put(key, draft, body, condition, false);
+    }
+
+    /**
+     * Stores a new current version.
+     *
+     * @param yields whether concurrent writes in other zones win over it, as they must over a copy of its predecessor
+     */
+    public CompletableFuture<ObjectVersion> put(
+            Bytes key,
+            NewObjectMetadata draft,
+            ByteSource body,
+            Consumer<@Nullable ObjectVersion> condition,
+            boolean yields) {
         DataKey dataKey = draft.key();
         StreamEncryptor encryptor = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(""));
         long length = draft.expectedLength();
         return counted(1, length, upload -> {
             BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), encryptor);
-            return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition));
+            return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition, yields));
         });
     }
 
@@ -173,20 +187,25 @@ public final class BucketObjects {
             Bytes key,
             NewObjectMetadata draft,
             BlobWriter.WriteResult data,
-            Consumer<@Nullable ObjectVersion> condition) {
+            Consumer<@Nullable ObjectVersion> condition,
+            boolean yields) {
         Map<String, String> attributes = draft.attributes().apply(data.md5());
         String etag = draft.etag() == null ? data.md5() : draft.etag();
         DataLocation content = data.blob() != null
                 ? DataLocation.of(data.blob())
                 : data.size() == 0 ? DataLocation.NONE : DataLocation.INLINE;
-        return index.insert(key, condition, (order, change) -> {
-            data.adopt(change);
-            ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
-            if (version.content().place() == DataLayout.INLINE) {
-                change.put(BucketIndexEntry.body(version), data.inline());
-            }
-            return version;
-        });
+        return index.insert(
+                key,
+                condition,
+                (order, change) -> {
+                    data.adopt(change);
+                    ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
+                    if (version.content().place() == DataLayout.INLINE) {
+                        change.put(BucketIndexEntry.body(version), data.inline());
+                    }
+                    return version;
+                },
+                yields);
     }
 
     ObjectVersion version(

@@ -159,7 +159,7 @@ final class BucketLifecyclePass {
                             ? null
                             : following.entries().getFirst();
             if (i == 0 || !entry.key().equals(key)) {
-                if (!entry.key().equals(key)) {
+                if (!entry.key().equals(key) || entry.latest()) { // A page begins anew if its marker is gone.
                     key = entry.key();
                     versions = 0;
                     newerSince = now;

@@ -29,7 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -88,13 +90,17 @@ public record RequestContext(
     }
 
     /**
-     * Returns the bucket's objects. Their changes fail with AccessDenied if the sender has lost its right to them since
-     * the request began, and with SlowDown, which clients retry, if the settings for new versions have changed.
+     * Returns the bucket's objects. Their changes fail with AccessDenied if the bucket has withdrawn the right to them
+     * since the request began, and with SlowDown, which clients retry, if the settings for new versions have changed.
      */
     public BucketObjects objects() {
+        return objects(() -> version);
+    }
+
+    private BucketObjects objects(Supplier<@Nullable ObjectVersion> changed) {
         return gateway.objects(bucket(), NotificationEventResolver.of(this), user(), pace)
                 .requiring(() -> gateway.buckets().readAgain(bucket()).thenAccept(now -> {
-                    authorizeAgain(now, version);
+                    authorizeAgain(now, changed.get());
                     requireSameSettings(now);
                 }));
     }
@@ -279,9 +285,10 @@ public record RequestContext(
      */
     public CompletableFuture<ObjectVersion> update(UnaryOperator<ObjectVersion> edit) {
         ObjectVersion allowed = object();
-        return objects().update(key(), versionId(), present -> {
+        AtomicReference<ObjectVersion> edited = new AtomicReference<>(allowed);
+        return objects(edited::get).update(key(), versionId(), present -> {
             S3Error.OPERATION_ABORTED.throwUnless(present.order().equals(allowed.order()));
-            authorizeAgain(bucket(), present);
+            edited.set(present);
             return edit.apply(present);
         });
     }

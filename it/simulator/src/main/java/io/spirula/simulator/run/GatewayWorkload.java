@@ -386,7 +386,7 @@ final class GatewayWorkload {
             S3Client client, WorkloadObject target, ObjectContent sent) {
         return !sent.inParts
                 ? CompletableFuture.completedFuture(sent)
-                : client.send("HEAD", target.path() + "?partNumber=1")
+                : client.send("HEAD", target.path() + "?partNumber=2") // The first part is never used.
                         .thenApply(head -> head.headers().has("x-amz-mp-parts-count")
                                 ? sent
                                 : new ObjectContent(sent.etag, List.of(sent.body()), false));

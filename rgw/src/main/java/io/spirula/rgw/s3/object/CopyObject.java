@@ -10,12 +10,14 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies an object, or replaces the headers of one. The copy has the ETag of its source. */
 public final class CopyObject implements S3Operation {
+    /** The size up to which the gateway itself repeats a copy within one key that has lost a race. */
+    private static final long REPEATED_BYTES_MAX = 64 << 20;
+
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         return NewObjectSettings.of(call).thenCompose(object -> copy(call, object));
@@ -83,7 +88,13 @@ public final class CopyObject implements S3Operation {
                         },
                         original.etag(),
                         object.encryption().key());
-                return target.put(call.key(), draft, body, WriteConditions.of(call))
+                return target.put(call.key(), draft, body, WriteConditions.of(call), onItself)
+                        .exceptionallyCompose(FutureFailures.on(VersionReplacedException.class, () -> {
+                            S3Error.SLOW_DOWN.throwIf(
+                                    hasSameKey && original.size() > REPEATED_BYTES_MAX,
+                                    "The object has changed during the copy.");
+                            throw new VersionReplacedException();
+                        }))
                         .thenApply(version -> respond(call, source, version));
             });
         });
