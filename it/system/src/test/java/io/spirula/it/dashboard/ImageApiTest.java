@@ -11,6 +11,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.Rbd;
+import io.spirula.simulator.MonCommandJson;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -97,6 +98,10 @@ class ImageApiTest {
     void aForgedHeaderCannotMakeTheManagerRemoveASnapshotInAnotherPool() {
         send("POST", "block/image", "{'pool_name':'disks','name':'forged','size':1,'data_pool':'ec'}", 201);
         String path = "block/image/disks%2Fforged";
+        cluster.rados()
+                .monCommand(MonCommandJson.json(
+                        "auth add", "entity", "client.forger", "caps", List.of("osd", "profile rbd pool=disks")))
+                .orThrow();
         JsonNode described = send("GET", path, "", 200);
         assertThat(described.path("data_pool").asText()).isEqualTo("ec");
         long ofVictim = cluster.rados().ioCtx("ec").createSelfManagedSnapshot();
@@ -109,9 +114,12 @@ class ImageApiTest {
                         send("DELETE", path + "/snap/bait", "", 400),
                         send("POST", path + "/snap", "{'snapshot_name':'s'}", 400),
                         send("PUT", path, "{'size':2}", 400)))
-                .allMatch(answer -> answer.path("detail").asText().contains("its data is in another pool"));
+                .allMatch(answer -> answer.path("detail").asText().contains("may use its data pool"));
         assertThat(send("GET", path, "", 200).path("snapshots").findValuesAsText("name"))
                 .containsExactly("bait");
+        cluster.rados()
+                .monCommand(MonCommandJson.json("auth rm", "entity", "client.forger"))
+                .orThrow();
     }
 
     @Test
