@@ -17,7 +17,7 @@ class FailedModuleTest {
     private int connections;
     private boolean isBroken = true;
     private boolean lacksClass;
-    private final TestManager mon = new TestManager(new ModuleClientFactories((config, clock) -> connect(), null));
+    private final TestManager mon = new TestManager(new ModuleClientFactories((_, _, _) -> connect(), null));
 
     private RbdBackend connect() {
         connections++;

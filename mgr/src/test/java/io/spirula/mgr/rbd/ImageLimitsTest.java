@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the tasks and schedules of one tenant do not use up the limits of other tenants. */
 class ImageLimitsTest {
-    private final TestManager mon = new TestManager(new ModuleClientFactories((config, clock) -> images(), null));
+    private final TestManager mon = new TestManager(new ModuleClientFactories((_, _, _) -> images(), null));
     private final List<CompletableFuture<RbdBackend.PrecheckResult>> lookups = new ArrayList<>();
     private final List<Object> snapshots = new ArrayList<>();
     private RbdBackend.MirroredImageListing listing = new RbdBackend.MirroredImageListing(List.of(), Map.of());
