@@ -93,6 +93,7 @@ class LostSessionTest {
 
     @Test
     void aReplicaAcknowledgesTheWritesOfOneCommitWithOneMessage() {
+        cluster.osds().forEach(osd -> osd.disk().hang()); // The writes become durable together.
         List<Integer> acknowledged = new ArrayList<>();
         cluster.network().observe((from, message) -> {
             if (message instanceof OsdRepOpReply reply) {
@@ -100,8 +101,11 @@ class LostSessionTest {
             }
             return true;
         });
-        await(CompletableFuture.allOf(
-                IntStream.range(0, 20).mapToObj(i -> write("o" + i, "data")).toArray(CompletableFuture[]::new)));
+        CompletableFuture<Void> written = CompletableFuture.allOf(
+                IntStream.range(0, 20).mapToObj(i -> write("o" + i, "data")).toArray(CompletableFuture[]::new));
+        simulation.runFor(Duration.ofSeconds(1));
+        cluster.osds().forEach(osd -> osd.disk().answerAgain());
+        await(written);
 
         assertThat(acknowledged.stream().mapToInt(count -> count).sum()).isEqualTo(2 * 20);
         assertThat(acknowledged).hasSizeLessThan(20);

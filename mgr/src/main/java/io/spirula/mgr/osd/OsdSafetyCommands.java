@@ -54,8 +54,9 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
                 !risk.isEmpty(),
                 Errno.EBUSY,
                 risk.describe()
-                        + " Keep the disks. Start the OSDs that are down, and wait until these PGs have recovered; 'ceph pg"
-                        + " explain PG' says what a PG waits for. If a disk cannot be read, 'ceph osd lost' gives its data up.");
+                        + " Keep the disks. Start the OSDs that are down, and wait until these PGs have recovered; "
+                        + "'ceph pg explain PG' says what a PG waits for. If a disk cannot be read, 'ceph osd lost' "
+                        + "gives its data up.");
         return CommandHandlerResult.text(
                 "no PG needs the data of OSD(s) " + CommandOutputFormats.joined(List.copyOf(osds)));
     }

@@ -157,7 +157,8 @@ public final class PgStateExplainer {
                 .toList();
         if (!replaced.isEmpty() && blocking.isEmpty()) {
             say(
-                    "It cannot serve clients, because only the former disks of these OSDs may have the latest writes: %s.",
+                    "It cannot serve clients, because only the former disks of these OSDs "
+                            + "may have the latest writes: %s.",
                     osds(replaced));
             removedOsds(replaced);
             say(

@@ -31,8 +31,10 @@ class OsdSafetyCommandsTest {
             .size(2)
             .minSize(1)
             .build();
-    private final OsdMap map =
-            Racks.of(1, 4, 1).toBuilder().pools(new TreeMap<>(Map.of(1L, pool))).build();
+    private final OsdMap map = Racks.of(1, 4, 1).toBuilder()
+            .pools(new TreeMap<>(Map.of(1L, pool)))
+            .pgTemp(new TreeMap<>(Map.of(new PgId(1, 0), List.of(0))))
+            .build();
     private final PgMap pgMap = new PgMap();
 
     @BeforeEach

@@ -90,11 +90,13 @@ class RequestRacesTest {
             request(
                     "block",
                     "PUT /bkt?publicAccessBlock",
-                    "<PublicAccessBlockConfiguration><BlockPublicAcls>true</BlockPublicAcls></PublicAccessBlockConfiguration>"),
+                    "<PublicAccessBlockConfiguration><BlockPublicAcls>true</BlockPublicAcls>"
+                            + "</PublicAccessBlockConfiguration>"),
             request(
                     "ownership",
                     "PUT /bkt?ownershipControls",
-                    "<OwnershipControls><Rule><ObjectOwnership>BucketOwnerEnforced</ObjectOwnership></Rule></OwnershipControls>"),
+                    "<OwnershipControls><Rule>"
+                            + "<ObjectOwnership>BucketOwnerEnforced</ObjectOwnership></Rule></OwnershipControls>"),
             request("encryption", "PUT /bkt?encryption", """
                     <ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>
                     <SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>
@@ -110,8 +112,8 @@ class RequestRacesTest {
             request("list of parts", "GET UPLOAD", ""),
             lifecycle("<Transition><Days>40</Days><StorageClass>GLACIER</StorageClass></Transition>"),
             lifecycle("<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>"),
-            lifecycle(
-                    "<AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>"));
+            lifecycle("<AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation>"
+                    + "</AbortIncompleteMultipartUpload>"));
 
     private static String completion(String part) {
         return "<CompleteMultipartUpload><Part><PartNumber>%s</PartNumber><ETag>%s</ETag></Part></CompleteMultipartUpload>"

@@ -187,7 +187,8 @@ class CopyTest {
                     "PUT",
                     "/bucket?encryption",
                     "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256"
-                            + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>");
+                            + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>"
+                            + "</ServerSideEncryptionConfiguration>");
         }
         s3.sendAs("alice", "PUT", "/bucket/copy", DATA);
         if (hasParts) {
