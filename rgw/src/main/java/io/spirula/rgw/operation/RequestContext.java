@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -285,10 +284,13 @@ public record RequestContext(
      */
     public CompletableFuture<ObjectVersion> update(UnaryOperator<ObjectVersion> edit) {
         ObjectVersion allowed = object();
-        AtomicReference<ObjectVersion> edited = new AtomicReference<>(allowed);
-        return objects(edited::get).update(key(), versionId(), present -> {
+        class LatestAttempt {
+            ObjectVersion edited = allowed;
+        }
+        LatestAttempt attempt = new LatestAttempt();
+        return objects(() -> attempt.edited).update(key(), versionId(), present -> {
             S3Error.OPERATION_ABORTED.throwUnless(present.order().equals(allowed.order()));
-            edited.set(present);
+            attempt.edited = present;
             return edit.apply(present);
         });
     }
