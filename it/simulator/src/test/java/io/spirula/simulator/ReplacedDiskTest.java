@@ -6,6 +6,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.CommandResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +73,43 @@ class ReplacedDiskTest extends ErasureScenario {
                 .contains("former disks", "'ceph osd lost " + only.id());
         declareLost(only);
         assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(OLD);
+    }
+
+    @Test
+    void aNumberThatIsRemovedTwiceStillWaitsForItsFirstDisk() {
+        SimOsd only = stopTheOnlyCopy(1);
+        for (int disk = 0; disk < 2; disk++) {
+            only.crash();
+            await("the OSD is down", () -> !cluster.osdMap().isUp(only.id()));
+            remove(only);
+            only.replaceDisk();
+            only.restart();
+            await("the OSD is up", only::isActive);
+        }
+
+        assertThat(ask("pg explain", "pgid", pg).output().utf8()).contains("'ceph osd lost " + only.id());
+    }
+
+    /** Afterwards only one shard has the write. With m=3, two others suffice to read the data before it. */
+    @ParameterizedTest
+    @CsvSource({"3, 0", "3, 1", "2, 0", "2, 1"})
+    void replacedShardsDoNotUndoAWrite(int m, int firstReplaced) {
+        start(2 + m, "k=2 m=" + m, false);
+        await(io.writeFull(OBJECT, OLD));
+        List<SimOsd> stale = IntStream.range(3, 2 + m).mapToObj(this::osd).toList();
+        List<SimOsd> stopped = List.of(osd(firstReplaced), osd(firstReplaced + 1));
+        stale.forEach(SimOsd::crash);
+        await(io.writeFull(OBJECT, NEW));
+        stopped.forEach(SimOsd::crash);
+        stale.forEach(SimOsd::restart);
+        assertThat(okToReplace(stopped.getFirst()).status()).contains(pg + " is down");
+
+        stopped.forEach(SimOsd::replaceDisk);
+        stopped.forEach(SimOsd::restart);
+        CompletableFuture<Bytes> read = io.read(OBJECT, 0, 0);
+        simulation.runFor(Duration.ofSeconds(60));
+
+        assertThat(read).isNotDone();
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.spirula.osd.peering;
 
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgShard;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -38,30 +37,19 @@ public record PriorSet(
             if (interval.last() < lastEpochStarted) {
                 break; // the PG has been active since
             }
-            List<PgShard> survivors = new ArrayList<>();
-            TreeMap<Integer, Integer> mayReturn = new TreeMap<>();
+            List<PgShard> witnesses = interval.acting().stream()
+                    .filter(shard -> vouches(map, shard.osd(), interval))
+                    .toList();
+            // One shard is not enough, because a partial write may have skipped it.
+            boolean isKnown = map.redundancy().isRecoverable(witnesses);
             for (PgShard shard : interval.acting()) {
                 int osd = shard.osd();
                 if (map.isUp(osd)) {
                     probe.add(shard);
-                    survivors.add(shard);
                 } else {
                     down.add(osd);
-                    if (map.exists(osd) && map.lostAt(osd) > interval.first()) {
-                        survivors.add(shard); // counts as a survivor that knows nothing
-                    } else if (map.exists(osd)) {
-                        mayReturn.put(osd, map.lostAt(osd));
-                    }
                 }
-            }
-            if (!map.redundancy().isRecoverable(survivors) && !mayReturn.isEmpty()) {
-                pgDown = true;
-                blockedBy.putAll(mayReturn);
-            }
-            boolean isKnown = interval.acting().stream().anyMatch(shard -> vouches(map, shard.osd(), interval));
-            for (PgShard shard : interval.acting()) {
-                int osd = shard.osd();
-                if (map.lostAt(osd) > interval.first()) {
+                if (witnesses.contains(shard) || map.lostAt(osd) > interval.first()) {
                     continue;
                 }
                 if (map.hadOtherStore(osd, interval.first())) {
