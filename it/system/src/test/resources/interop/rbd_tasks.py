@@ -351,6 +351,10 @@ def data_pools():
     RBD.trash_move(io, 'parent', 0)
     RBD.trash_move(io, 'expired', 0)
 
+    mon('auth add', entity='client.former', caps=['osd', 'profile rbd pool=volumes'])
+    mon('auth rm', entity='client.former')
+    assert 'No handler found' in mgr('rbd task add trash remove', image_id_spec='volumes/' + parent)[1]
+    mon('config-key rm', key='mgr/rbd_support/revoked_caps/client.former/1')
     mon('auth add', entity='client.tenant', caps=['osd', 'profile rbd pool=volumes'])
     assert 'No handler found' in mgr('rbd task add trash remove', image_id_spec='volumes/' + parent)[1]
     mon('auth caps', entity='client.tenant', caps=['osd', 'profile rbd pool=volumes, profile rbd pool=volume-data'])

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.auth.caps.OsdCaps;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.librados.IoCtx;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.rbd.internal.TenantRights;
@@ -12,14 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the rights of a namespace's tenants from the caps of all keys. The sender of a command is not enough: any
- * writer of the namespace can change a header afterwards, or store a task.
+ * Derives the rights of a namespace's tenants from the caps of all present and former keys. The sender of a command is
+ * not enough: any writer of the namespace can change a header afterwards, or store a task.
  */
 record CephxTenantRights(ClusterView cluster) implements TenantRights {
     private static final OsdCaps.RequiredPermissions READ_WRITE =
             new OsdCaps.RequiredPermissions(true, true, List.of());
-    private static final OsdCaps.RequiredPermissions CHANGE_HEADER = new OsdCaps.RequiredPermissions(
-            false, false, List.of(new OsdCaps.ClassMethodCall("rbd", "create", false, true, true)));
 
     @Override
     public boolean mayUse(IoCtx headers, IoCtx data) {
@@ -29,11 +28,11 @@ record CephxTenantRights(ClusterView cluster) implements TenantRights {
             return false;
         }
         var namespace = new OsdCaps.NamespaceAndPrefix(from.namespace(), "");
-        return cluster.state().keys().values().stream()
-                .map(key -> OsdCaps.fromAnyAddress(key.caps().getOrDefault("osd", "")))
-                .filter(caps -> caps.writableScopes(from.pool(), from.applications()).stream()
-                                .anyMatch(namespace::overlaps)
-                        || caps.allows(from, CHANGE_HEADER))
+        MonitorStateSnapshot state = cluster.state();
+        return MonitorStateSnapshot.presentAndRevokedOsdCaps(state.keys(), state.store())
+                .map(OsdCaps::fromAnyAddress)
+                .filter(caps -> caps.imageScopes(from.pool(), from.applications()).stream()
+                        .anyMatch(namespace::overlaps))
                 .allMatch(caps -> caps.allows(to, READ_WRITE));
     }
 

@@ -14,6 +14,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.env.Clock;
+import io.spirula.common.mgrlink.MonitorStateSnapshot;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,7 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     private final Supplier<KeyTypePolicy> policy;
     private final KeyServer keyServer;
     private final QuorumLink quorum;
+    private final RevokedOsdCaps revoked;
     private SortedMap<EntityName, EntityAuth> entities = new TreeMap<>();
     private final String self;
     private long maxGlobalId;
@@ -111,7 +114,8 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
             Supplier<TicketLifetimes> times,
             Supplier<KeyTypePolicy> policy,
             Keyring initialKeyring,
-            QuorumLink quorum) {
+            QuorumLink quorum,
+            RevokedOsdCaps revoked) {
         super(PREFIX, store);
         this.self = self;
         this.clock = clock;
@@ -119,6 +123,7 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
         this.initialKeyring = initialKeyring;
         this.policy = policy;
         this.quorum = quorum;
+        this.revoked = revoked;
         keyServer = new KeyServer(this::committed, times, policy, random, clock);
     }
 
@@ -327,13 +332,29 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
         }
     }
 
+    /** Returns the committed OSD caps of all keys, and the {@linkplain RevokedOsdCaps revoked ones}. */
+    public Stream<String> presentAndRevokedOsdCaps() {
+        return MonitorStateSnapshot.presentAndRevokedOsdCaps(
+                entities, revoked.configKeys().managerValues());
+    }
+
     public void put(EntityName name, EntityAuth auth) {
-        propose();
-        pendingEntities.put(name, Optional.of(auth));
+        change(name, auth);
     }
 
     public void remove(EntityName name) {
+        change(name, null);
+    }
+
+    private void change(EntityName name, @Nullable EntityAuth auth) {
         propose();
-        pendingEntities.put(name, Optional.empty());
+        EntityAuth old = find(name);
+        if (old != null) {
+            revoked.changed(
+                    name,
+                    old.caps().getOrDefault("osd", ""),
+                    auth == null ? "" : auth.caps().getOrDefault("osd", ""));
+        }
+        pendingEntities.put(name, Optional.ofNullable(auth));
     }
 }

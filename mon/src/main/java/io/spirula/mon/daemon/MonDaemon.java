@@ -59,6 +59,7 @@ import io.spirula.mon.Monitor;
 import io.spirula.mon.PaxosServices;
 import io.spirula.mon.PeerMonitorDispatcher;
 import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.auth.RevokedOsdCaps;
 import io.spirula.mon.backup.BackupCommand;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.config.ConfigService;
@@ -216,6 +217,7 @@ public final class MonDaemon {
         var trimLimits = new OsdmapService.TrimLimits(this::minLastEpochClean, () -> config.get(MON_MIN_OSDMAP_EPOCHS));
         osdmap = new OsdmapService(
                 store, reactor, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock), trimLimits);
+        ConfigKeyService configKeys = new ConfigKeyService(store, sessions);
         auth = new AuthService(
                 name,
                 store,
@@ -224,10 +226,10 @@ public final class MonDaemon {
                 ConfigDerivedValue.of(config, TicketLifetimes::of),
                 () -> monmap.map().keyPolicy(),
                 initialKeyring,
-                new AuthService.QuorumLink(this::isInQuorum, this::askForGlobalIds));
+                new AuthService.QuorumLink(this::isInQuorum, this::askForGlobalIds),
+                new RevokedOsdCaps(configKeys, osdmap::map));
         mgrmap = new MgrmapService(store, clock, sessions);
         mdsmap = new MdsmapService(store, clock, config, sessions, osdmap);
-        ConfigKeyService configKeys = new ConfigKeyService(store, sessions);
         options = new ConfigService(store, configKeys, sessions, clock, osdmap::map, List.of(config, managerConfig));
         options.preload();
         var leader = new LogService.LeaderLink(this::isInQuorum, this::submitLog);

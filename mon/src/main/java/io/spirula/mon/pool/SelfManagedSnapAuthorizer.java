@@ -120,8 +120,8 @@ record SelfManagedSnapAuthorizer(
     private Stream<List<OsdCaps.NamespaceAndPrefix>> writersOfNamespace(PoolOp m) {
         String pool = osdmap.map().poolName(m.pool());
         OsdCaps.NamespaceAndPrefix namespace = new OsdCaps.NamespaceAndPrefix(m.name(), "");
-        return auth.entities().values().stream()
-                .map(key -> OsdCaps.reachableScopes(key.caps().getOrDefault("osd", ""), pool))
+        return auth.presentAndRevokedOsdCaps()
+                .map(caps -> OsdCaps.reachableScopes(caps, pool))
                 .filter(parts -> parts.stream().anyMatch(part -> part.contains(namespace)));
     }
 }

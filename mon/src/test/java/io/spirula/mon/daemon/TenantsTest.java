@@ -41,6 +41,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that one key can harm neither the monitor nor the holders of other keys. */
 @Tag(Tier.CI)
@@ -85,6 +87,21 @@ class TenantsTest extends MonitorFixture<TestMonitor> {
         assertThat(remove(whole, create(a, ""), "")).isZero();
         assertThat(remove(manager, create(a, ""), "a")).isZero();
         assertThat(remove(manager, create(whole, ""), "without-tenant")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'auth rm'", "'auth caps','caps':['osd','allow r']"})
+    void theManagerDistrustsTheHeadersOfAFormerTenant(String revocation) {
+        run(mon.admin, "{'prefix':'osd pool create','pool':'p'}");
+        long foreign = create(tenant("a", "profile rbd pool=p namespace=a"), "");
+        tenant("b", "profile rbd pool=p namespace=b");
+        FakeConnection manager = tenant("rbd-task", "profile rbd");
+
+        run(mon.admin, "{'entity':'client.b','prefix':" + revocation + "}");
+        assertThat(remove(manager, foreign, "b")).isEqualTo(-Errno.EPERM);
+
+        run(mon.admin, "{'prefix':'config-key rm','key':'mgr/rbd_support/revoked_caps/client.b/1'}");
+        assertThat(remove(manager, foreign, "b")).isZero();
     }
 
     @Test

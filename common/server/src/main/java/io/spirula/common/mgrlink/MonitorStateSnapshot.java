@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /**
  * An immutable snapshot of the committed monitor state that the manager reads.
@@ -48,6 +49,18 @@ public record MonitorStateSnapshot(
         Map<String, ReportedDaemonConfigs.ReportedConfig> monitorConfigs) {
     /** The prefix of the config-key entries that belong to the manager's modules. */
     public static final String STORE_PREFIX = "mgr/";
+
+    /** The prefix of the config-key entries with the former OSD caps of keys that could change rbd images. */
+    public static final String REVOKED_CAPS_PREFIX = STORE_PREFIX + "rbd_support/revoked_caps/";
+
+    /** Returns the OSD caps of all keys, and those under {@link #REVOKED_CAPS_PREFIX}. */
+    public static Stream<String> presentAndRevokedOsdCaps(
+            Map<EntityName, EntityAuth> keys, NavigableMap<String, Bytes> store) {
+        return Stream.concat(
+                keys.values().stream().map(key -> key.caps().getOrDefault("osd", "")),
+                store.subMap(REVOKED_CAPS_PREFIX, REVOKED_CAPS_PREFIX + Character.MAX_VALUE).values().stream()
+                        .map(Bytes::utf8));
+    }
 
     /** Returns this state with the role {@link ManagerRole#STANDBY}. */
     public MonitorStateSnapshot asStandby() {

@@ -175,13 +175,34 @@ public final class OsdCaps {
      */
     public List<NamespaceAndPrefix> writableScopes(
             @Nullable String pool, Map<String, ? extends Map<String, String>> applications) {
-        return scopesWithWriteAccess(m -> (m.pool().isEmpty() || m.pool().equals(pool))
-                && (m.tag() == null || m.tag().matches(applications)));
+        return scopesWithWriteAccess(inPool(pool, applications));
+    }
+
+    /**
+     * Returns the namespaces and object prefixes of a pool in which the client may create the header of an rbd image,
+     * by plain writes or through the object class.
+     */
+    public List<NamespaceAndPrefix> imageScopes(
+            @Nullable String pool, Map<String, ? extends Map<String, String>> applications) {
+        var create = List.of(new ClassMethodCall("rbd", "create", false, true, true));
+        return scopes(
+                spec -> spec.permissions().write() || allCalls(spec, create, new boolean[1]),
+                inPool(pool, applications));
+    }
+
+    private static Predicate<OsdCapMatch> inPool(
+            @Nullable String pool, Map<String, ? extends Map<String, String>> applications) {
+        return m -> (m.pool().isEmpty() || m.pool().equals(pool))
+                && (m.tag() == null || m.tag().matches(applications));
     }
 
     private List<NamespaceAndPrefix> scopesWithWriteAccess(Predicate<OsdCapMatch> applies) {
+        return scopes(spec -> spec.permissions().write(), applies);
+    }
+
+    private List<NamespaceAndPrefix> scopes(Predicate<OsdGrant.AllowedOps> permits, Predicate<OsdCapMatch> applies) {
         return grants.stream()
-                .filter(g -> g.spec().permissions().write())
+                .filter(g -> permits.test(g.spec()))
                 .map(OsdGrant::match)
                 .filter(applies)
                 .map(m -> new NamespaceAndPrefix(Objects.requireNonNullElse(m.namespace(), "*"), m.prefix()))
