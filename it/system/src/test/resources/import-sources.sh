@@ -14,6 +14,9 @@ s3() {
   curl -sSf --fail-early --aws-sigv4 aws:amz:us-east-1:s3 -u "$access:$secret" \
     -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -H 'content-type: text/plain' "$@"
 }
+versioning() {
+  s3 -X PUT "$old/bkt?versioning=" -d "<VersioningConfiguration><Status>$1</Status></VersioningConfiguration>"
+}
 await() { until "$@" > await.log 2>&1; do [ $SECONDS -lt 240 ] || exit 1; sleep 1; done; }
 
 case $kind in
@@ -53,14 +56,30 @@ esac > source.log 2>&1
 await s3 -X PUT "$old/bkt"
 versions=1011
 if [ "$kind" != garage ]; then # Garage has no versions.
-  s3 -X PUT "$old/bkt?versioning=" -d '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
+  versioning Enabled
   versions=1012
 fi
 await s3 -X PUT -d before "$old/bkt/day.csv"
 s3 -X PUT -d x "$old/bkt/day/[1-1010]" "$old/bkt/day.csv"
 await s3 "$new/"
 
-"$BIN/radosgw-admin" --standalone "$PWD/s3" bucket import --url "$old" --uid admin > import.log 2>&1
+import() { "$BIN/radosgw-admin" --standalone "$PWD/s3" bucket import --url "$old" --uid admin "$@" > import.log 2>&1; }
+import
 grep -q "bkt: $versions copied.* verified" import.log
 if grep -i warning import.log; then exit 1; fi
 [ "$(s3 "$new/bkt/day/[1-1010]" "$new/bkt/day.csv")" = "$(printf 'x%.0s' {1..1011})" ]
+[ "$kind" != weed ] || grep -q 'NOTE: SeaweedFS' import.log
+
+if [ "$kind" != garage ]; then # SeaweedFS lists a null version last, even if it is the current one.
+  versioning Suspended
+  for data in second third; do
+    s3 -X PUT -d $data "$old/bkt/day.csv"
+    import --bucket bkt --prefix day.
+    [ "$(s3 "$new/bkt/day.csv")" = $data ]
+  done
+fi
+if [ "$kind" = minio ]; then # The object day hides the changed one.
+  s3 -X PUT -d changed "$old/bkt/day/999" "$old/bkt/day"
+  if import --bucket bkt --prefix day/999; then exit 1; fi
+  grep -q 'ERROR.*day/999.*does not list' import.log
+fi

@@ -22,9 +22,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -134,6 +136,7 @@ final class BucketImport {
             }
             copyOverlooked(
                     hasListObjectsV2() ? SourceListing.Method.OBJECTS_V2 : SourceListing.Method.OBJECTS_IN_OTHER_PAGES);
+            verification.checkUnlisted(sourceBucket, isVersioned);
             requireLock();
         } catch (RuntimeException e) {
             warnOfSuspendedRules(bucket);
@@ -247,6 +250,7 @@ final class BucketImport {
         }
         SourceListing ofKey = list(missing.key(), SourceListing.Method.VERSIONS_IN_OTHER_PAGES);
         boolean isListed = false;
+        Set<String> superseded = new HashSet<>();
         while (ofKey.hasNext()) {
             report.requireRunning();
             List<SourceVersion> versions = ofKey.next().stream()
@@ -255,6 +259,9 @@ final class BucketImport {
                     .toList();
             if (!versions.isEmpty()) {
                 copyMissing(versions);
+                if (!versions.getFirst().isLatest()) { // Only the first one of a page can have become current here.
+                    superseded.add(versions.getFirst().targetId());
+                }
                 isListed |= versions.stream()
                         .anyMatch(each -> missing.id().isEmpty()
                                 ? missing.hasData(each.size(), each.etag())
@@ -267,7 +274,9 @@ final class BucketImport {
             report.error(missing, "one listing of the source has it, but not the list of its key's versions");
         } else if (missing.id().isEmpty()) {
             ObjectVersion current = context.await(() -> objects.find(Bytes.of(missing.key()), null));
-            if (current == null || !missing.hasData(current.size(), current.etag())) {
+            if (current != null && superseded.contains(current.id())) {
+                report.error(missing, "a version that is noncurrent at the source is the current one here");
+            } else if (current == null || !missing.hasData(current.size(), current.etag())) {
                 report.warning(missing, "another version is the current one here");
             }
         }

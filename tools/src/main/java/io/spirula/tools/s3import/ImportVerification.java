@@ -88,6 +88,29 @@ final class ImportVerification {
         return surplus.get(slot(version));
     }
 
+    /** Reports the objects of earlier runs that the source has changed and no longer lists, as MinIO does. */
+    void checkUnlisted(String sourceBucket, boolean isVersioned) {
+        if (!surplus.isEmpty()) {
+            eachImported(isVersioned, version -> {
+                if (version.isLatest() && mayBeUnlisted(version) && !isCurrent(sourceBucket, version)) {
+                    report.error(version, "the source has replaced or deleted it, but does not list that change");
+                }
+            });
+        }
+    }
+
+    private boolean isCurrent(String sourceBucket, SourceVersion version) {
+        try {
+            VersionCopy.peek(context.source(), sourceBucket, version.withoutId());
+            return !version.deleteMarker();
+        } catch (SourceException e) {
+            if (e.isTemporary()) {
+                throw e;
+            }
+            return version.deleteMarker();
+        }
+    }
+
     private void eachImported(boolean isVersioned, Consumer<SourceVersion> visitor) {
         ObjectListing.Query next =
                 ObjectListing.Query.first(Bytes.of(context.options().prefix()), PAGE);

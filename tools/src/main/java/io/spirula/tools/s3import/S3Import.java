@@ -112,7 +112,10 @@ public final class S3Import implements AutoCloseable {
             return;
         }
         err.println("NOTE: users, their policies, quotas, the ACLs of objects and unfinished uploads are not imported");
-        if (context.source().isMinio()) {
+        if (context.source().is("SeaweedFS")) {
+            err.println("NOTE: SeaweedFS does not list keys that contain .versions/ or /.uploads/; copy them by name");
+        }
+        if (context.source().is("MinIO")) {
             err.println("NOTE: MinIO does not list a key a/b if an object a exists;"
                     + " docs/operate/from-minio.md#hidden-keys finds such keys");
             err.println("NOTE: unlike on MinIO, an upload with the ACL public-read becomes public;"

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class SourceListing {
     /** The latest time that a bucket index can hold. */
     private static final long SECONDS_MAX = 0xffff_ffffL;
+
+    private static final Comparator<SourceVersion> RECENCY =
+            Comparator.comparing(SourceVersion::isLatest).thenComparing(SourceVersion::modified);
 
     private final SourceServer server;
     private final String request;
@@ -132,6 +136,7 @@ final class SourceListing {
             }
         }
         previous = seen;
+        keys.values().forEach(SourceListing::placeNullVersion);
         long changesOfKind = IntStream.range(1, listed.size())
                 .filter(i -> listed.get(i).deleteMarker() != listed.get(i - 1).deleteMarker())
                 .count();
@@ -141,17 +146,25 @@ final class SourceListing {
         return keys.values();
     }
 
+    /** Moves a key's null version before the older ones. SeaweedFS lists it last, even if it is the current one. */
+    private static void placeNullVersion(List<SourceVersion> versions) {
+        int i = versions.size() - 1;
+        while (i > 0 && versions.get(i).isNull() && RECENCY.compare(versions.get(i), versions.get(i - 1)) > 0) {
+            Collections.swap(versions, i, i - 1);
+            i--;
+        }
+    }
+
     /** Merges a key's delete markers and its other versions by their times, and keeps the order within each kind. */
     private static List<SourceVersion> interleave(List<SourceVersion> versions) {
         Deque<SourceVersion> first = new ArrayDeque<>();
         Deque<SourceVersion> second = new ArrayDeque<>();
         versions.forEach(
                 each -> (each.deleteMarker() == versions.getFirst().deleteMarker() ? first : second).add(each));
-        Comparator<SourceVersion> recency =
-                Comparator.comparing(SourceVersion::isLatest).thenComparing(SourceVersion::modified);
+
         List<SourceVersion> merged = new ArrayList<>();
         while (!first.isEmpty() && !second.isEmpty()) {
-            merged.add((recency.compare(first.getFirst(), second.getFirst()) >= 0 ? first : second).remove());
+            merged.add((RECENCY.compare(first.getFirst(), second.getFirst()) >= 0 ? first : second).remove());
         }
         merged.addAll(first);
         merged.addAll(second);

@@ -40,7 +40,7 @@ public final class SourceServer {
     private final AwsRequestSigner signer;
     private final Duration timeout;
     private final @Nullable SSLSocketFactory unverified;
-    private volatile boolean isMinio;
+    private volatile String product = "";
 
     /** A successful response, whose body has not been read. */
     record Answer(int status, Headers headers, InputStream body) implements AutoCloseable {
@@ -78,9 +78,9 @@ public final class SourceServer {
         return endpoint;
     }
 
-    /** Returns whether the server has called itself MinIO. */
-    boolean isMinio() {
-        return isMinio;
+    /** Returns whether the server has called itself by this name, such as MinIO. */
+    boolean is(String name) {
+        return product.startsWith(name);
     }
 
     /** Sends one GET for a percent-encoded path and query. Throws {@link SourceException} unless it succeeds. */
@@ -162,7 +162,7 @@ public final class SourceServer {
             for (int i = 1; request.getHeaderFieldKey(i) != null; i++) {
                 received.add(request.getHeaderFieldKey(i), request.getHeaderField(i));
             }
-            isMinio = received.get("server", "").startsWith("MinIO");
+            product = received.get("server", "");
             return new Answer(status, received, request.getInputStream());
         } catch (IOException e) {
             throw SourceException.of(e);

@@ -27,6 +27,11 @@ record SourceVersion(
         return id.isEmpty() || id.equals(NULL);
     }
 
+    /** Returns this version as a request for the current one of its key addresses it. */
+    SourceVersion withoutId() {
+        return new SourceVersion(key, "", deleteMarker, isLatest, modified, size, etag);
+    }
+
     /** Returns the id that the version has after its import. */
     String targetId() {
         return isNull()
