@@ -12,12 +12,15 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.memory.MemoryStore;
 import io.spirula.simulator.check.FinalStateChecker;
+import io.spirula.simulator.run.LoggedLines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -493,5 +496,31 @@ class DamagedShardsTest extends ErasureScenario {
         scrub("pg repair");
         assertThat(errors()).isEqualTo(1);
         assertThat(List.of(data(0), data(1), data(2))).isEqualTo(before);
+    }
+
+    /** The rollback reads the onode several times, so the damage comes at each of its steps. */
+    @Test
+    void aRollbackWaitsForTheRepairOfTheClonesOnodeOnThePrimary() {
+        start(4, "k=2 m=2", true);
+        await(io.writeFull(OBJECT, Bytes.of("old")));
+        long snapshot = await(io.createSnapshot("s")).id();
+        Set<String> logged = Set.of();
+        for (int round = 0; logged.stream().noneMatch(line -> line.contains("damaged on the primary")); round++) {
+            assertThat(round)
+                    .as("rounds until the damage comes right before the last read")
+                    .isLessThan(2000);
+            await(io.writeFull(OBJECT, Bytes.of("newer")));
+            simulation.runFor(Duration.ofSeconds(61)); // An OSD repairs a copy once a minute.
+            ObjectId clone = object(); // It sorts before its head.
+            assertThat(clone.snap()).isEqualTo(snapshot);
+
+            CompletableFuture<Void> rollback = io.rollback(OBJECT, snapshot);
+            long event = simulation.executedEvents() + round % 10;
+            await("some steps are done", () -> simulation.executedEvents() >= event);
+            store(0).damage(collection(0), clone, MemoryStore.DamagedObjectPart.RECORD);
+            logged = LoggedLines.during(() -> await(rollback));
+
+            assertThat(await(io.read(OBJECT, 0, 0))).isEqualTo(Bytes.of("old"));
+        }
     }
 }

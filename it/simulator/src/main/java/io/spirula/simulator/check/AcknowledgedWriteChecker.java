@@ -58,13 +58,13 @@ final class AcknowledgedWriteChecker {
     /** Checks, when a primary is about to acknowledge a write, that the write is durable on min_size OSDs. */
     void answered(PlacementGroup pg, OsdOpReply reply) {
         EVersion version = reply.replayVersion();
+        if (reply.result() < 0 || version.equals(EVersion.ZERO)) {
+            return; // Nothing was written.
+        }
         List<PgLogEntry> newer =
                 pg.members().log().after(new EVersion(version.epoch(), Math.max(0, version.version() - 1)));
-        if (reply.result() < 0
-                || version.equals(EVersion.ZERO)
-                || newer.isEmpty()
-                || !newer.getFirst().version().equals(version)) {
-            return; // nothing was written, or the log has been trimmed since
+        if (newer.isEmpty() || !newer.getFirst().version().equals(version)) {
+            return; // The log has been trimmed since.
         }
         PgLogEntry written = newer.getFirst();
         boolean isNew = pools.computeIfAbsent(reply.pg().pool(), id -> new PoolWrites())

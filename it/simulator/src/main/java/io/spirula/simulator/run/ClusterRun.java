@@ -227,6 +227,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         checkSnapshots();
         readAll();
         checkEvents();
+        if (plan.gateways > 0) { // Unlike the other clients, gateways do not wait for space.
+            await("no pool is full any more", () -> lastDropNanos == Long.MAX_VALUE, BOOT);
+        }
         await("the gateways' data is checked", gateways.check(operator.join()));
         // A replica may still have to commit a version that its primary has reported, and the manager to receive
         // statistics.

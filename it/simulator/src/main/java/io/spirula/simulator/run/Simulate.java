@@ -2,6 +2,7 @@ package io.spirula.simulator.run;
 
 import io.spirula.simulator.SeedRunner;
 import io.spirula.simulator.SimulateMonitors;
+import io.spirula.simulator.SimulateStriper;
 import io.spirula.simulator.fs.FileSystemRun;
 import io.spirula.simulator.fs.LargeDirectoriesRun;
 import io.spirula.simulator.fs.SubvolumeRun;
@@ -34,6 +35,7 @@ public final class Simulate {
                     case "subvolumes" -> SubvolumeRun.run(words.subList(1, words.size()));
                     case "large" -> LargeClusterRun.run(words.subList(1, words.size()));
                     case "monitors" -> SimulateMonitors.run(words.subList(1, words.size()));
+                    case "striper" -> SimulateStriper.run(words.subList(1, words.size()));
                     case "store" -> SimulateStore.run(words.subList(1, words.size()));
                     default -> run(words);
                 });

@@ -12,13 +12,13 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /** Collects the format strings that one thread logs, at any level. They show which rare cases a run has reached. */
-final class LoggedLines extends TurboFilter {
+public final class LoggedLines extends TurboFilter {
     private final Thread thread = Thread.currentThread();
     private final Set<String> formats = new HashSet<>();
 
     private LoggedLines() {}
 
-    static Set<String> during(Runnable run) {
+    public static Set<String> during(Runnable run) {
         var context = (LoggerContext) LoggerFactory.getILoggerFactory();
         var lines = new LoggedLines();
         lines.start();

@@ -176,16 +176,6 @@ class SimulatorTest {
                 "--watchers 0 --snapshots 0 --faults 8 --erasure 1 --nemeses take-turns,crash-at-write,out-osd");
     }
 
-    /** A rollback on such a record failed with EIO, or ended the OSD. */
-    @Test
-    @Tag(Tier.CI)
-    void aWriteWaitsForTheRepairOfThePrimarysRecord() {
-        runUntilLogged(
-                "damaged on the primary",
-                1023,
-                "--watchers 0 --events 0 --snapshots 2 --faults 14 --erasure 1 --objects 2 --data-shards 2 --nemeses rot-record");
-    }
-
     /**
      * Repeats runs that once failed. They are ordinary runs by now, because each change of a daemon changes the events
      * of a seed. ActingSetChoiceTest has the case of seed 131217, and ScrubTest that of seed 304641.
