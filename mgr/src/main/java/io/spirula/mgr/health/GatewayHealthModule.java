@@ -7,18 +7,31 @@ import io.spirula.mgr.stats.ServiceDaemonRegistry;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Raises BUCKET_INDEX_DAMAGED for the buckets that S3 gateways name in their status, one in each line. */
+/** Raises health checks for the damaged bucket indexes and the failing tasks that S3 gateways name in their status. */
 public record GatewayHealthModule(ServiceDaemonRegistry daemons) implements ManagerModule {
     private static final int NAMES_IN_SUMMARY = 3;
 
     @Override
     public void check(Consumer<HealthCheck> checks) {
-        List<String> buckets = daemons.values(ServiceDaemonRegistry.GATEWAYS, "damaged_indexes").stream()
+        checkIndexes(checks);
+        List<String> tasks = reportedLines("failing_tasks");
+        if (!tasks.isEmpty()) {
+            String summary = tasks.size() + " background task(s) of S3 gateways are failing";
+            checks.accept(new HealthCheck("RGW_TASK_FAILING", HealthCheck.WARN, summary, tasks.size(), tasks));
+        }
+    }
+
+    private List<String> reportedLines(String key) {
+        return daemons.values(ServiceDaemonRegistry.GATEWAYS, key).stream()
                 .flatMap(String::lines)
                 .map(CommandInvocation::shown)
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    private void checkIndexes(Consumer<HealthCheck> checks) {
+        List<String> buckets = reportedLines("damaged_indexes");
         if (buckets.isEmpty()) {
             return;
         }

@@ -10,7 +10,9 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.LastingFailures;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
@@ -53,6 +55,7 @@ public final class VolumesModule implements ManagerModule {
     private final VolumeCommands volumes;
     private final ModuleCephxKey moduleKey;
     private final ModuleCommandQueue waiting;
+    private final LastingFailures<Integer> failures;
 
     /**
      * The ids of the file systems that need no further background job to copy clones or purge the trash. A last job may
@@ -90,6 +93,7 @@ public final class VolumesModule implements ManagerModule {
 
         // No concurrency limit here: the backend serializes the commands of each volume.
         waiting = new ModuleCommandQueue(reactor, monitor, Integer.MAX_VALUE);
+        failures = new LastingFailures<>(reactor.clock());
         volumes = new VolumeCommands(cluster, monitor, pgMap, config);
         moduleKey = new ModuleCephxKey(cluster, monitor, MgrModuleIdentity.VOLUMES);
     }
@@ -229,9 +233,19 @@ public final class VolumesModule implements ManagerModule {
         return subvolumes;
     }
 
+    @Override
+    public void check(Consumer<HealthCheck> checks) {
+        List<String> lines = failures.lines();
+        if (!lines.isEmpty()) {
+            String summary = "clones or removals of subvolumes are failing in " + lines.size() + " file system(s)";
+            checks.accept(new HealthCheck("SUBVOLUME_TASK_FAILING", HealthCheck.WARN, summary, lines.size(), lines));
+        }
+    }
+
     /** Starts a background clone and purge job for each active file system that may have such work. */
     @Override
     public void tick() {
+        failures.retain(cluster.fsMap().fileSystems().keySet());
         if (subvolumes != null) {
             subvolumes.retain(cluster.fsMap().fileSystems().keySet());
         }
@@ -242,24 +256,27 @@ public final class VolumesModule implements ManagerModule {
                     && !fs.isDegraded()
                     && !working.contains(id)
                     && settled.add(id)) {
-                work(client, id);
+                work(client, id, fs.name());
             }
         });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // After an error, a later tick begins again.
-    private void work(SubvolumeBackend client, int id) {
+    private void work(SubvolumeBackend client, int id, String name) {
         working.add(id);
         client.work(volume(id))
                 .whenComplete((done, error) -> reactor.execute(() -> {
                     working.remove(id);
                     if (error != null) {
-                        LOG.info(
-                                "cannot copy the clones or empty the trash of file system {} now: {}",
-                                id,
-                                refused(error).text());
+                        String line = "cannot copy the clones or empty the trash of file system " + name + ": "
+                                + refused(error).text();
+                        LOG.info("{}", line);
+                        failures.failed(id, line);
                         settled.remove(id);
-                    } else if (!done || !settled.contains(id)) {
+                        return;
+                    }
+                    failures.succeeded(id);
+                    if (!done || !settled.contains(id)) {
                         settled.remove(id);
                         tick();
                     }
@@ -286,6 +303,7 @@ public final class VolumesModule implements ManagerModule {
     public void pause() {
         disconnect();
         settled.clear();
+        failures.retain(Set.of());
         waiting.abort(NOT_READY);
     }
 }

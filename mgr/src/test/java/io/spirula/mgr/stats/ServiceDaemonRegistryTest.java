@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.env.ManualReactor;
+import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
+import io.spirula.mgr.health.GatewayHealthModule;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -76,5 +79,23 @@ class ServiceDaemonRegistryTest {
             daemons.register(name, EntityName.client("a"), id, EntityAddr.NONE, metadata, Map.of());
         }
         assertThat(daemons.map().gatewayVersions()).isEqualTo(Map.of("rgw.a", "0.0", "rgw.a.1", "0.1"));
+    }
+
+    @Test
+    void theFailingTasksOfGatewaysBecomeOneHealthCheck() {
+        for (int id = 1; id <= 2; id++) {
+            var gateway = new ServiceDaemonRegistry.DaemonName(ServiceDaemonRegistry.GATEWAYS, "g" + id);
+            Map<String, String> status = Map.of("failing_tasks", "cannot collect garbage: no reply");
+            daemons.register(gateway, EntityName.client("rgw"), id, EntityAddr.NONE, Map.of(), status);
+        }
+        List<HealthCheck> checks = new ArrayList<>();
+
+        new GatewayHealthModule(daemons).check(checks::add);
+
+        assertThat(checks)
+                .singleElement()
+                .asString()
+                .contains("RGW_TASK_FAILING")
+                .containsOnlyOnce("no reply");
     }
 }

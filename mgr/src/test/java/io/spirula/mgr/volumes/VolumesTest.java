@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
@@ -30,8 +31,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the manager's commands and metrics for file systems, and the keys of subvolumes. */
 class VolumesTest extends MetadataServersFixture<TestManager> {
+    /** Makes the background work of the module fail. */
+    private static boolean isTrashDamaged;
+
     VolumesTest() {
         super(new TestManager(new ModuleClientFactories(null, (config, clock) -> new OneSubvolume())));
+    }
+
+    @Test
+    void aPurgeThatKeepsFailingRaisesAHealthCheck() {
+        run("config set", "who", "mon", "name", "mds_beacon_grace", "value", "600");
+        active("m");
+        isTrashDamaged = true;
+        run("fs subvolume rm", "vol_name", "a", "sub_name", "s");
+        mon.pass(Duration.ofSeconds(90));
+        isTrashDamaged = false;
+        assertThat(run("health", "detail", "detail")).contains("SUBVOLUME_TASK_FAILING", "file system a: damaged");
+
+        mon.pass(Duration.ofSeconds(20));
+        assertThat(run("health", "detail", "detail")).doesNotContain("SUBVOLUME_TASK_FAILING");
     }
 
     @Test
@@ -265,7 +283,9 @@ class VolumesTest extends MetadataServersFixture<TestManager> {
 
         @Override
         public CompletableFuture<Boolean> work(Volume volume) {
-            return CompletableFuture.completedFuture(true);
+            return isTrashDamaged
+                    ? CompletableFuture.failedFuture(new CommandException(Errno.EIO, "damaged"))
+                    : CompletableFuture.completedFuture(true);
         }
 
         @Override

@@ -291,7 +291,7 @@ public final class GatewayServer implements AutoCloseable {
                 repeat(name, pause, task);
             }
         };
-        timers.put(name, reactor.schedule(pause, () -> gateway.background().start(name, task, again)));
+        timers.put(name, reactor.schedule(pause, () -> gateway.background().startRecurring(name, task, again)));
     }
 
     /** Returns the names of the background tasks. */

@@ -45,6 +45,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.zone.RealmMembership;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -301,7 +302,8 @@ public final class RgwMain {
                 DamagedIndexMonitor indexes = new DamagedIndexMonitor(
                         gateway.objects(), store.repair().orElseThrow(), reactor);
                 indexes.start();
-                new SyncStatusReporter(reactor, rados, gateway.site(), indexes, description()).start();
+                BackgroundTasks tasks = gateway.objects().background();
+                new SyncStatusReporter(reactor, rados, gateway.site(), indexes, tasks, description()).start();
             }
             InitialAdminUser first = new InitialAdminUser(gateway.objects(), standalone);
             boolean generates = standalone && given == null && !await(first.hasKey());

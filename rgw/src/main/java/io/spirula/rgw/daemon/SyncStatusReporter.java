@@ -8,6 +8,7 @@ import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
+import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.zone.RealmMembership;
 import java.time.Duration;
@@ -16,13 +17,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Reports the status of the replication and the damaged bucket indexes to the manager, which shows them in its API and
- * as a health check. A gateway without a realm reports nothing until it finds a damaged index.
+ * Reports the status of the replication, the damaged bucket indexes and the failing tasks to the manager, which shows
+ * them in its API and as health checks. A gateway without a realm reports nothing until it finds a problem.
  *
  * @param metadata describes the gateway, with the names that Ceph's rgw_rados.cc uses
  */
 record SyncStatusReporter(
-        Reactor reactor, Rados rados, MultisiteAgent site, DamagedIndexMonitor indexes, Map<String, String> metadata) {
+        Reactor reactor,
+        Rados rados,
+        MultisiteAgent site,
+        DamagedIndexMonitor indexes,
+        BackgroundTasks tasks,
+        Map<String, String> metadata) {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     /** Reports until the reactor is closed. */
@@ -30,15 +36,17 @@ record SyncStatusReporter(
         reactor.execute(() -> report(false));
     }
 
-    /** Sends one report. After the first damage it always does, so that the manager learns of the repair. */
-    private void report(boolean hasSeenDamage) {
+    /** Sends one report. After the first problem it always does, so that the manager learns of the repair. */
+    private void report(boolean hasSeenProblem) {
         String damaged = indexes.damaged().stream().map(BucketAdmin::name).collect(Collectors.joining("\n"));
-        boolean reportsDamage = hasSeenDamage || !damaged.isEmpty();
-        reactor.schedule(INTERVAL, () -> report(reportsDamage));
-        Map<String, String> status = new TreeMap<>(reportsDamage ? Map.of("damaged_indexes", damaged) : Map.of());
+        String failing = String.join("\n", tasks.lastingFailures());
+        boolean reportsProblems = hasSeenProblem || !damaged.isEmpty() || !failing.isEmpty();
+        reactor.schedule(INTERVAL, () -> report(reportsProblems));
+        Map<String, String> status = new TreeMap<>(
+                reportsProblems ? Map.of("damaged_indexes", damaged, "failing_tasks", failing) : Map.of());
         RealmMembership membership = site.membership();
         if (!membership.isInRealm()) {
-            if (reportsDamage) {
+            if (reportsProblems) {
                 RadosInternals.reportService(rados, "rgw", new MgrOpen.Service(metadata, status));
             }
             return;

@@ -300,7 +300,7 @@ public final class BucketRegistry {
     /**
      * Returns a handler for {@code exceptionally} that yields {@code none} if the bucket is removed or being removed.
      */
-    static <T> Function<Throwable, T> ifRemoved(T none) {
+    public static <T> Function<Throwable, T> ifRemoved(T none) {
         return error -> {
             if (isRemoved(error)) {
                 return none;

@@ -2,9 +2,13 @@ package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.lifecycle.LifecycleProgress.Status;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.BackgroundTasks;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -44,9 +48,17 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
         return gateway.buckets().each(bucket -> attempt(bucket, true));
     }
 
-    /** Applies a bucket's lifecycle rules. A failure is logged, and the worker continues with the next bucket. */
-    private CompletableFuture<Void> attempt(Bucket bucket, boolean now) {
-        return gateway.background().run("apply the lifecycle of bucket " + bucket.name(), () -> process(bucket, now));
+    /** Applies a bucket's lifecycle rules. After a failure, the worker does the other buckets before it fails, too. */
+    private CompletableFuture<Boolean> attempt(Bucket bucket, boolean now) {
+        CompletableFuture<Boolean> pass = FutureFailures.attempt(
+                        () -> process(bucket, now).thenApply(_ -> true))
+                .exceptionally(BucketRegistry.ifRemoved(false));
+        return gateway.background()
+                .run("apply the lifecycle of bucket " + bucket.name(), () -> pass)
+                .thenCompose(_ -> pass)
+                .exceptionally(error -> {
+                    throw new StoreException("bucket " + bucket.name() + ": " + BackgroundTasks.reason(error));
+                });
     }
 
     /** Returns how far the rules of a bucket have been applied. */

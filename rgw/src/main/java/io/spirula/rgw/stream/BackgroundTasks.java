@@ -2,8 +2,10 @@ package io.spirula.rgw.stream;
 
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.LastingFailures;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.store.LruMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -34,10 +36,13 @@ public final class BackgroundTasks {
     /** The reason that was last logged, for each task that has not succeeded since. */
     private final Map<String, String> failing = new LruMap<>(MAX_FAILING);
 
+    private final LastingFailures<String> lasting;
+
     private long failures;
 
     public BackgroundTasks(Clock clock) {
         limit = new LogRateLimiter(clock, LINES_PER_TASK_AND_MINUTE);
+        lasting = new LastingFailures<>(clock);
     }
 
     /** Starts a task that nothing waits for. */
@@ -53,6 +58,21 @@ public final class BackgroundTasks {
         });
     }
 
+    /** Starts one run of a task that the gateway repeats for ever. Only such tasks have {@link #lastingFailures}. */
+    public void startRecurring(String task, Supplier<? extends CompletableFuture<?>> work, Runnable afterwards) {
+        CompletableFuture<Void> run = FutureFailures.attempt(() -> work.get().thenRun(() -> lasting.succeeded(task)))
+                .exceptionallyCompose(error -> {
+                    lasting.failed(task, "cannot " + task + ": " + reason(error));
+                    return CompletableFuture.failedFuture(error);
+                });
+        start(task, () -> run, afterwards);
+    }
+
+    /** Returns a line for each recurring task that keeps failing. */
+    public List<String> lastingFailures() {
+        return lasting.lines();
+    }
+
     /** Runs a task whose failure must not fail its caller. The returned future succeeds when the task has ended. */
     public CompletableFuture<Void> run(String task, Supplier<? extends CompletableFuture<?>> work) {
         return FutureFailures.attempt(() -> work.get().thenRun(() -> succeeded(task)))
@@ -65,10 +85,19 @@ public final class BackgroundTasks {
     /** Records a failure. Logs a stack trace if the exception comes from a bug, such as a NullPointerException. */
     public void failed(String task, Throwable error) {
         Throwable cause = Futures.cause(error);
-        boolean isOwn = cause.getClass().getName().startsWith("io.spirula.");
+        boolean isBug = !isOwn(cause) && (cause instanceof RuntimeException || cause instanceof Error);
+        failed(task, reason(cause), isBug ? cause : null);
+    }
+
+    /** Returns the message of one of Spirula's exceptions, or the class and the message of any other. */
+    public static String reason(Throwable error) {
+        Throwable cause = Futures.cause(error);
         String message = cause.getMessage();
-        boolean isBug = !isOwn && (cause instanceof RuntimeException || cause instanceof Error);
-        failed(task, isOwn && message != null ? message : cause.toString(), isBug ? cause : null);
+        return isOwn(cause) && message != null ? message : cause.toString();
+    }
+
+    private static boolean isOwn(Throwable cause) {
+        return cause.getClass().getName().startsWith("io.spirula.");
     }
 
     /** Records a failure that has no exception. */

@@ -1,6 +1,7 @@
 package io.spirula.rgw.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
@@ -405,5 +406,14 @@ class LifecycleTest {
         assertThat(s3.slow.scans).isGreaterThan(8);
         passDays(6);
         assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void aPassThatFailsForABucketNamesIt() {
+        put("stuck");
+        apply("<Prefix/><Expiration><Days>1</Days></Expiration>");
+        s3.slow.failsReads = row -> row.utf8().equals("stuck");
+
+        assertThatThrownBy(() -> passDays(3)).hasMessageContaining("bucket bkt: ");
     }
 }

@@ -14,6 +14,7 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.stream.ByteAccumulator;
+import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,9 @@ final class RacedBucket {
 
     /** The data of the key's current version, which is too large for the bucket index. */
     static final String OLD = "o".repeat(17_000);
+
+    /** A source of copies, which never changes. */
+    static final String OTHER = "/other/k";
 
     static final String OPEN_POLICY = """
             {"Statement": [{"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam:::user/bob"}, "Action": "s3:*",
@@ -42,6 +46,8 @@ final class RacedBucket {
     RacedBucket(Versioning versioning, String rule) {
         first = new S3Fixture();
         second = new S3Fixture(first);
+        put("/other", "");
+        first.sendAs("alice", "PUT", OTHER, "c".repeat(17_000), "x-amz-acl", "public-read");
         put("/bkt", "");
         put("/bkt?policy", OPEN_POLICY);
         put(
@@ -86,6 +92,19 @@ final class RacedBucket {
         S3Fixture.Answer answer = first.sendAs("alice", "PUT", target, body);
         assertThat(answer.code()).isEmpty();
         return answer;
+    }
+
+    /** Empties the bucket, and replaces it by one without a policy. Returns the state that it had. */
+    String deleteAndCreateAgain() {
+        List<String> before = state();
+        XmlElement listing = second.send("GET", "/bkt?versions").xml("ListVersionsResult");
+        for (String kind : List.of("Version", "DeleteMarker")) {
+            listing.all(kind)
+                    .forEach(entry -> second.send("DELETE", KEY + "?versionId=" + entry.required("VersionId")));
+        }
+        assertThat(second.send("DELETE", "/bkt").code()).isEmpty();
+        assertThat(second.send("PUT", "/bkt").code()).isEmpty();
+        return before.toString();
     }
 
     /** Describes all that clients can see, without ids and times. Fails if a version's data cannot be read. */

@@ -72,6 +72,8 @@ class RequestRacesTest {
             request("ACL", "PUT " + KEY + "?acl", "", "x-amz-acl", "public-read"),
             request("new upload", "POST " + KEY + "?uploads", ""),
             request("part", "PUT UPLOAD&partNumber=1", "other"),
+            request("copy of a part", "PUT UPLOAD&partNumber=1", "", SOURCE, RacedBucket.OTHER),
+            request("copy of another key", "PUT " + KEY, "", SOURCE, RacedBucket.OTHER),
             request("completion", "POST UPLOAD", completion("1")),
             request("other completion", "POST UPLOAD", completion("2")),
             request("abort", "DELETE UPLOAD", ""),
@@ -116,8 +118,8 @@ class RequestRacesTest {
                     + "</AbortIncompleteMultipartUpload>"));
 
     private static String completion(String part) {
-        return "<CompleteMultipartUpload><Part><PartNumber>%s</PartNumber><ETag>%s</ETag></Part></CompleteMultipartUpload>"
-                .formatted(part, md5(part));
+        return "<CompleteMultipartUpload><Part><PartNumber>" + part + "</PartNumber><ETag>" + md5(part)
+                + "</ETag></Part></CompleteMultipartUpload>";
     }
 
     private static Action request(String name, String line, String body, String... headers) {
@@ -211,6 +213,24 @@ class RequestRacesTest {
         OF_BUCKET.forEach(second -> race(first, second, start));
         if (!OF_BUCKET.contains(first)) { // A change of the bucket reads nothing of the key.
             OF_KEY.forEach(second -> race(first, second, start));
+        }
+    }
+
+    /** The deletion takes several requests, so the stopped one may miss the key, the upload or the bucket. */
+    @ParameterizedTest
+    @MethodSource("stopped")
+    void nothingReachesANewBucketOfTheSameName(Action first, Versioning versioning) {
+        RacedBucket start = new RacedBucket(versioning, first.rule);
+        Action renewal = new Action("renewal", EXPIRATION, (bucket, _) -> bucket.deleteAndCreateAgain());
+        Race alone = new Race(start, renewal);
+        Outcome serial = alone.run(first, Integer.MAX_VALUE);
+        for (int step = 0; step < alone.calls; step++) {
+            Outcome outcome = new Race(start, renewal).run(first, step);
+            assertThat(outcome.end).as("%s at step %d", first, step).isEqualTo(serial.end);
+            if (!outcome.first.matches("NoSuch.*|AccessDenied|PreconditionFailed|OperationAborted|SlowDown")
+                    && first.name.matches(".*PUT.*|copy.*|.*completion")) {
+                assertThat(outcome).as("%s at step %d", first, step).isEqualTo(serial);
+            }
         }
     }
 

@@ -92,4 +92,18 @@ class BackgroundTasksTest {
         assertThat(lines().getLast().getFormattedMessage()).endsWith("object 99 (95 earlier lines were omitted)");
         assertThat(background.failures()).isEqualTo(101);
     }
+
+    @Test
+    void aRecurringTaskIsReportedFromItsSecondMinuteOfFailuresUntilItSucceeds() {
+        for (int minute = 0; minute < 2; minute++) {
+            assertThat(background.lastingFailures()).isEmpty();
+            background.startRecurring(TASK, () -> failedFuture(new StoreException("no space")), () -> {});
+            background.failed("do something once", "no space");
+            reactor.advance(Duration.ofMinutes(1));
+        }
+        assertThat(background.lastingFailures()).containsExactly("cannot " + TASK + ": no space");
+
+        background.startRecurring(TASK, () -> completedFuture(true), () -> {});
+        assertThat(background.lastingFailures()).isEmpty();
+    }
 }
