@@ -158,6 +158,7 @@ class ReplacedDiskTest extends ErasureScenario {
     @Test
     void aForcedDestructionNamesThePg() {
         SimOsd only = stopTheOnlyCopy(1);
+        assertThat(ask("osd destroy", "id", only.id()).status()).contains(pg + " is down", "Keep the disks");
         assertThat(ask("osd destroy", "id", only.id(), "force", true).status())
                 .contains("Do not erase", pg + " is down");
         declareLost(only);

@@ -27,6 +27,10 @@ import java.util.TreeSet;
  * remove an OSD only if that check passes. Source of their answers: mgr/DaemonServer.cc.
  */
 public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor, PgMap pgMap) {
+    private static final String SAFE_STEPS = " Keep the disks. Start any OSDs that are down, and"
+            + " wait until these PGs have recovered; 'ceph pg explain PG' says what a PG waits for. If a disk cannot"
+            + " be read, 'ceph osd lost' gives its data up.";
+
     public void register(CommandCatalog commands) {
         commands.on("osd destroy", c -> destroyOrPurge(c, false));
         commands.on("osd purge", c -> destroyOrPurge(c, true));
@@ -50,13 +54,7 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
         OsdMap map = cluster.osdMap();
         osds.forEach(osd -> refuseIf(!map.exists(osd), Errno.ENOENT, "osd." + osd + " does not exist"));
         PgsAtRisk risk = PgsAtRisk.of(osds, map, pgMap);
-        refuseIf(
-                !risk.isEmpty(),
-                Errno.EBUSY,
-                risk.describe()
-                        + " Keep the disks. Start the OSDs that are down, and wait until these PGs have recovered; "
-                        + "'ceph pg explain PG' says what a PG waits for. If a disk cannot be read, 'ceph osd lost' "
-                        + "gives its data up.");
+        refuseIf(!risk.isEmpty(), Errno.EBUSY, risk.describe() + SAFE_STEPS);
         return CommandHandlerResult.text(
                 "no PG needs the data of OSD(s) " + CommandOutputFormats.joined(List.copyOf(osds)));
     }
@@ -179,12 +177,18 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
         refuseIf(!sorted.trouble().isEmpty(), sorted.errno(), sorted.trouble() + advice);
     }
 
+    /** Returns the text that follows Ceph's refusal, which is the same for a spare copy as for the last one. */
+    private static String remark(PgsAtRisk risk) {
+        return " The answer of 'ceph osd ok-to-replace': "
+                + (risk.isEmpty() ? "other OSDs have all data at present." : risk.describe() + SAFE_STEPS);
+    }
+
     private CommandHandlerResult safeToDestroy(CommandInvocation call) {
         SafeToDestroyReport sorted = verdict(call.strings("ids"));
         if (!call.format().equals("plain")) {
             return Json.answer(call, sorted.json());
         }
-        requireSafe(sorted, "");
+        requireSafe(sorted, remark(PgsAtRisk.of(osds(call.strings("ids")), cluster.osdMap(), pgMap)));
         return CommandHandlerResult.text("OSD(s) " + CommandOutputFormats.joined(sorted.safe)
                 + " are safe to destroy without reducing data durability.");
     }
@@ -196,15 +200,15 @@ public record OsdSafetyCommands(ClusterView cluster, LocalMonitorClient monitor,
         if (!map.exists(osd)) {
             return CommandHandlerResult.text("osd." + osd + " does not exist");
         }
+        PgsAtRisk risk = PgsAtRisk.of(Set.of(osd), map, pgMap);
         if (!call.flag("force") && !call.flag("yes_i_really_mean_it")) {
             String advice = "\nYou can proceed by passing --force, but be warned that this will likely"
-                    + " mean real, permanent data loss.";
+                    + " mean real, permanent data loss." + remark(risk);
             requireSafe(sorted(new TreeSet<>(List.of(osd)), map, pgMap, advice), advice);
         }
         refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
         monitor.stageCommand(
                 purge ? "osd purge-actual" : "osd destroy-actual", Map.of("id", osd, "yes_i_really_mean_it", true));
-        PgsAtRisk risk = PgsAtRisk.of(Set.of(osd), map, pgMap);
         String warning = risk.isEmpty() ? "" : ". Do not erase its disk yet: " + risk.describe();
         return CommandHandlerResult.committed((purge ? "purged" : "destroyed") + " osd." + osd + warning);
     }

@@ -160,7 +160,6 @@ public final class PgStateExplainer {
                     "It cannot serve clients, because only the former disks of these OSDs "
                             + "may have the latest writes: %s.",
                     osds(replaced));
-            removedOsds(replaced);
             say(
                     "If such a disk can be read, export the placement group from it and import it into any OSD, as"
                             + " docs/operate/repair.md shows. After that, or to discard these writes, run"

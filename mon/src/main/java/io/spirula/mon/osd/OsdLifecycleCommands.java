@@ -142,7 +142,7 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecretStore keys, Pe
             keys.check(known, uuid, given, false);
             return CommandHandlerResult.output(created(call, known));
         }
-        if (wanted >= 0 && map.exists((int) wanted) && !map.osd((int) wanted).has(OsdState.DESTROYED)) {
+        if (wanted >= 0 && map.exists((int) wanted) && !isDestroyed(map.osd((int) wanted))) {
             return CommandHandlerResult.refused(
                     Errno.EINVAL, "id " + wanted + " already in use and does not match uuid " + uuid);
         }
@@ -204,15 +204,23 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecretStore keys, Pe
 
     /** Destroys an OSD that is down: removes its keys, but keeps its id and its CRUSH location. */
     CommandHandlerResult destroyed(int osd) {
-        if (osdmap.pendingMap().osd(osd).has(OsdState.DESTROYED)) {
+        OsdMapEntry row = osdmap.pendingMap().osd(osd);
+        if (isDestroyed(row)) {
             return CommandHandlerResult.text("destroyed osd." + osd);
         }
         forgetKeys(osd);
         osdmap.change(inc -> {
-            inc.xorState(osd, OsdState.DESTROYED);
+            if (!row.has(OsdState.DESTROYED)) {
+                inc.xorState(osd, OsdState.DESTROYED);
+            }
             inc.putUuid(osd, Uuid.ZERO);
         });
         return CommandHandlerResult.committed("destroyed osd." + osd);
+    }
+
+    /** The flag alone proves nothing, because release 0.1.0 has kept it when the OSD booted with a new store. */
+    private static boolean isDestroyed(OsdMapEntry row) {
+        return row.has(OsdState.DESTROYED) && row.uuid().isZero();
     }
 
     private void forgetKeys(int osd) {

@@ -133,6 +133,9 @@ final class OsdBootHandler {
             if (row.uuid().isZero()) {
                 inc.putUuid(osd, m.superblock().osdFsid());
             }
+            if (row.has(OsdState.DESTROYED)) { // Otherwise its new store would count as one that nobody needs.
+                inc.xorState(osd, OsdState.DESTROYED);
+            }
             int begin = m.superblock().mounted();
             int end = m.superblock().cleanThru();
             if (formerStoreUntil != 0 || row.info().formerStoreUntil() != 0) {

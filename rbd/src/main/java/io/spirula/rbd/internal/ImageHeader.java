@@ -272,7 +272,10 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
             throw RadosException.of(Errno.ENODEV, "the data pool of " + describe() + " does not exist");
         }
         if (!pool.mayUse(data.io())) {
-            throw RadosException.of(Errno.EOPNOTSUPP, "not all writers of its pool may use its data pool");
+            throw RadosException.of(
+                    Errno.EOPNOTSUPP,
+                    "not all writers of its pool may use its data pool '"
+                            + data.io().poolName() + "'");
         }
         return data;
     }

@@ -71,8 +71,7 @@ record OsdCommands(Deployment deployment) {
             throw new DeployException(layout.data() + " has the data of osd."
                     + owner.path("osd").asText() + ": give an empty disk or directory");
         }
-        if (!entry.path("uuid").asText().equals(uuid)
-                && !Deployment.texts(entry.path("state")).contains("destroyed")) {
+        if (!entry.path("uuid").asText().equals(uuid)) {
             deployment.retry("osd." + id + " can be replaced", REPORTS, () -> requireUnneeded(id));
             deployment.cluster().run("osd ok-to-stop", Map.of("ids", List.of(id)));
             retire(host, name, id, "osd destroy");

@@ -33,7 +33,15 @@ class OsdCommandsTest {
     void anInterruptedReplacementIsCompleted() {
         osd("old", "destroyed");
         osds.replace("1", at("/srv/new"));
-        assertThat(fake.changes).containsExactly("osd new");
+        assertThat(fake.changes).containsExactly("osd destroy", "osd new");
+    }
+
+    @Test
+    void anOsdThatIsMarkedAsDestroyedMayStillHaveTheOnlyCopy() {
+        osd("old", "destroyed");
+        fake.answers.put("osd ok-to-replace", "1.0 is down");
+        assertThatThrownBy(() -> osds.replace("1", at("/srv/new"))).hasMessageContaining("1.0 is down");
+        assertThat(fake.changes).isEmpty();
     }
 
     @Test

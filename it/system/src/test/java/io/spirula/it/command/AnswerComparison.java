@@ -43,11 +43,12 @@ final class AnswerComparison {
     private final List<String[]> accepted = new ArrayList<>();
 
     /**
-     * Matches the remark that Spirula's {@code config set} prints if a change does not take effect immediately.
-     * Upstream Ceph prints none.
+     * Matches the remark that Spirula's {@code config set} prints if a change does not take effect immediately, and the
+     * one that names the PGs at risk after a refused removal of an OSD. Upstream Ceph prints neither.
      */
     private static final Pattern REMARK = Pattern.compile("^(\\S+ has no effect on Spirula's programs"
-            + "|\\S+ takes effect when a daemon restarts|Spirula's programs read \\S+ only from .*)$");
+            + "|\\S+ takes effect when a daemon restarts|Spirula's programs read \\S+ only from .*)$"
+            + "| The answer of 'ceph osd ok-to-replace': .*");
 
     AnswerComparison() {
         for (String line : lines("volatile.txt")) {

@@ -243,6 +243,7 @@ class PgRescueTest {
                 .run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", "" + other, "--mkfs")
                 .ok();
         cluster.vstart("start", "osd." + other);
+        assertThat(cluster.ceph("osd dump")).doesNotContain("destroyed");
         cluster.vstart("stop", "osd." + other);
         assertThat(load(other).err()).contains("lacks maps");
         tool(other, "import", "--file", export.toString(), "--force").ok();
