@@ -47,7 +47,7 @@ class CommandComparisonTest {
 
     /** The commands that upstream Ceph does not have. */
     private static final List<String> OURS =
-            List.of("pg explain <pgid>", "osd ok-to-replace <ids>...", "mon backup", "what-if <command>");
+            List.of("pg explain <pgid>", "osd ok-to-replace <ids>", "mon backup", "what-if <command>");
 
     private static final String[][] OPTIONS = {
         {"osd pool default size", "3"},
