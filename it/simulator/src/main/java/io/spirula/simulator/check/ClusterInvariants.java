@@ -7,6 +7,7 @@ import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.types.EVersion;
+import io.spirula.common.types.Errno;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.pg.PlacementGroup;
@@ -94,7 +95,8 @@ public final class ClusterInvariants {
         if (life != null && message instanceof LogMessage log) {
             log.entries().forEach(this::logged);
         }
-        if (life != null && message instanceof OsdOpReply reply) {
+        // With EAGAIN, an OSD hands a read back without an answer, and the client sends it to the primary.
+        if (life != null && message instanceof OsdOpReply reply && reply.result() != -Errno.EAGAIN) {
             SimOsd osd = life.osd;
             PlacementGroup pg = osd.daemon().pgs().byId().get(osd.daemon().map().primaryShard(reply.pg()));
             if (pg != null && pg.isPrimary()) {
