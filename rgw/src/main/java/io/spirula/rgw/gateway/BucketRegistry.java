@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -46,19 +47,25 @@ public final class BucketRegistry {
     private static final int PARALLEL_READS = 32;
     private static final int PAGE = 1000;
 
+    /** The number of deleted buckets that a creation looks through for one of the same name. */
+    private static final int SEARCHED_DELETIONS = 32;
+
     private final GatewayStore store;
     private final Table table;
+    private final CachedTable cache;
     private final IdGenerator names;
     private final Function<Bucket, CompletableFuture<Void>> checkOtherZones;
 
     BucketRegistry(
             GatewayStore store,
             Table table,
+            CachedTable cache,
             IdGenerator names,
             Function<Bucket, CompletableFuture<Void>> checkOtherZones) {
         this.checkOtherZones = checkOtherZones;
         this.store = store;
         this.table = table;
+        this.cache = cache;
         this.names = names;
     }
 
@@ -101,7 +108,7 @@ public final class BucketRegistry {
             // The table is listed as new until the bucket exists, so that a crash in between leaves nothing behind.
             Bytes value = Bucket.CODEC.toBytes(bucket);
             return table.commit(new RowCompareAndSet(ROW).put(listed(NEW, bucket), value))
-                    .thenCompose(x -> store.createTable(bucket.table()))
+                    .thenCompose(x -> CompletableFuture.allOf(store.createTable(bucket.table()), evictNamesake(bucket)))
                     .thenCompose(x -> table.commit(new RowCompareAndSet(ROW)
                             .replace(cell, null, value)
                             .put(owned(bucket), Bytes.EMPTY)
@@ -205,7 +212,7 @@ public final class BucketRegistry {
     public CompletableFuture<Void> removeSealed(Bucket bucket) {
         return AsyncLoop.whileTrue(() -> findAgain(bucket).thenCompose(current -> {
             if (current == null) {
-                return CompletableFuture.completedFuture(false);
+                return evictDeleted(bucket).thenApply(x -> false);
             }
             CellAddress cell = cell(current.tenant(), current.name());
             Bytes value = Bucket.CODEC.toBytes(current);
@@ -215,6 +222,28 @@ public final class BucketRegistry {
                             .put(listed(DROPPED, current), value))
                     .thenApply(held -> !held);
         }));
+    }
+
+    /**
+     * Evicts any deleted bucket of this name from the caches of all gateways. The gateway that deleted it may be slow
+     * to do so, or have crashed. This must precede every step that relies on a deletion: otherwise a gateway would go
+     * on using the old index, and lose the objects that it writes there.
+     */
+    CompletableFuture<Void> evictDeleted(Bucket bucket) {
+        return cache.evictEverywhere(ROW, cell(bucket.tenant(), bucket.name()));
+    }
+
+    /** Calls {@link #evictDeleted}, which waits for all gateways, only if the name may have been in use lately. */
+    private CompletableFuture<Void> evictNamesake(Bucket bucket) {
+        CellAddress cell = cell(bucket.tenant(), bucket.name());
+        return table.scan(TableSection.SETTING, ROW, Bytes.of(DROPPED), SEARCHED_DELETIONS)
+                .thenCompose(page -> {
+                    Table.Page deleted = only(DROPPED, page);
+                    boolean wasInUse = deleted.more()
+                            || deleted.values(Bucket.CODEC).stream()
+                                    .anyMatch(old -> cell.equals(cell(old.tenant(), old.name())));
+                    return wasInUse ? evictDeleted(bucket) : CompletableFuture.allOf();
+                });
     }
 
     /**
@@ -388,9 +417,11 @@ public final class BucketRegistry {
 
     private CompletableFuture<List<Bucket>> listed(String list, String fromId) {
         return table.scan(TableSection.SETTING, ROW, Bytes.of(list + fromId), PAGE)
-                .thenApply(page -> page.takeWhile(
-                                e -> e.row().equals(ROW) && e.column().startsWith(Bytes.of(list)))
-                        .values(Bucket.CODEC));
+                .thenApply(page -> only(list, page).values(Bucket.CODEC));
+    }
+
+    private static Table.Page only(String list, Table.Page page) {
+        return page.takeWhile(e -> e.row().equals(ROW) && e.column().startsWith(Bytes.of(list)));
     }
 
     /**

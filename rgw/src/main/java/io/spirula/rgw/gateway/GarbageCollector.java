@@ -144,7 +144,8 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
                 .exceptionally(BucketRegistry.ifRemoved(false))
                 .thenCompose(waits -> waits
                         ? CompletableFuture.allOf()
-                        : store.dropTable(bucket.rebuildTable())
+                        : buckets.evictDeleted(bucket)
+                                .thenCompose(x -> store.dropTable(bucket.rebuildTable()))
                                 .thenCompose(x -> store.dropTable(bucket.table()))
                                 .thenCompose(x -> buckets.forget(bucket)));
     }

@@ -130,7 +130,7 @@ public final class GatewayStorageLayer {
         Table routed = new WriteForwardingTable(
                 root, change -> replication.commit(change).whenComplete((_, _) -> root.evict(change)));
         this.users = new UserRegistry(routed);
-        this.buckets = new BucketRegistry(store, routed, names, bucket -> replication.checkEmpty(bucket));
+        this.buckets = new BucketRegistry(store, routed, root, names, bucket -> replication.checkEmpty(bucket));
         this.settings = new NamedDocumentStore(routed);
         this.encryption = encryption;
         this.global = global;
@@ -257,7 +257,11 @@ public final class GatewayStorageLayer {
     /** Returns a view of the bucket registry whose metadata reads and writes pass through a user's throttle. */
     public BucketRegistry buckets(UserThrottle throttle) {
         return new BucketRegistry(
-                store, new ThrottledTable(users.table(), throttle), names, bucket -> replication.checkEmpty(bucket));
+                store,
+                new ThrottledTable(users.table(), throttle),
+                root,
+                names,
+                bucket -> replication.checkEmpty(bucket));
     }
 
     public BucketRegistry buckets() {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * A table with a read cache, which {@link #enableCache} turns on. Each change invalidates the caches of the other
  * gateways before it is acknowledged, so none of them answers with an older value afterwards. Missing cells are not
  * cached, so the creation of a cell needs no invalidation.
+ *
+ * <p>The removal of a bucket is also announced beforehand, and no gateway caches it from then on. Otherwise one gateway
+ * could confirm that it exists after another one has reported it missing.
  */
 public final class CachedTable implements ForwardingTable {
     /**
@@ -40,6 +43,9 @@ public final class CachedTable implements ForwardingTable {
     private final BiPredicate<Bytes, CellAddress> isOnlyListed;
     /** The cached cells, least recently used first. */
     private final LinkedHashMap<CacheKey, CachedValue> cache = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The hash codes of the values whose removal has been announced, with the times in nanoseconds, oldest first. */
+    private final LinkedHashMap<Integer, Long> announced = new LinkedHashMap<>();
 
     private volatile long maxBytes;
     private long bytes;
@@ -107,7 +113,9 @@ public final class CachedTable implements ForwardingTable {
     }
 
     private synchronized void add(Bytes row, Map<CellAddress, Bytes> found, long changesBefore) {
-        if (changes != changesBefore) {
+        expireAnnouncements();
+        if (changes != changesBefore
+                || found.values().stream().anyMatch(value -> announced.containsKey(value.hashCode()))) {
             return;
         }
         found.forEach((cell, value) -> {
@@ -121,6 +129,12 @@ public final class CachedTable implements ForwardingTable {
         }
     }
 
+    private void expireAnnouncements() {
+        while (!announced.isEmpty() && clock.nanoTime() - announced.firstEntry().getValue() > TTL.toNanos()) {
+            announced.pollFirstEntry();
+        }
+    }
+
     private void evict(CacheKey cacheKey) {
         CachedValue old = cache.remove(cacheKey);
         if (old != null) {
@@ -130,6 +144,21 @@ public final class CachedTable implements ForwardingTable {
 
     @Override
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
+        Map<CellAddress, Bytes> removed = new LinkedHashMap<>();
+        change.values().forEach((cell, value) -> {
+            if (cell.section() == TableSection.BUCKET && value.isEmpty()) {
+                change.expected().getOrDefault(cell, Optional.empty()).ifPresent(old -> removed.put(cell, old));
+            }
+        });
+        if (removed.isEmpty()) {
+            return commitAndInvalidate(change);
+        }
+        Encoder announcement = encode(change.row(), List.copyOf(removed.keySet()));
+        removed.values().forEach(value -> announcement.u32(value.hashCode()));
+        return notices.send(announcement.toBytes()).thenCompose(x -> commitAndInvalidate(change));
+    }
+
+    private CompletableFuture<Boolean> commitAndInvalidate(RowCompareAndSet change) {
         CompletableFuture<Boolean> result = table.commit(change);
         return result.handle((held, error) -> error != null || held).thenCompose(mayBeApplied -> {
             evict(change);
@@ -138,8 +167,14 @@ public final class CachedTable implements ForwardingTable {
                     .toList();
             return old.isEmpty() || !mayBeApplied
                     ? result
-                    : notices.send(encode(change.row(), old)).thenCompose(x -> result);
+                    : notices.send(encode(change.row(), old).toBytes()).thenCompose(x -> result);
         });
+    }
+
+    /** Evicts a cell from the caches of all gateways, in place of a gateway that may have failed after its commit. */
+    public CompletableFuture<Void> evictEverywhere(Bytes row, CellAddress cell) {
+        invalidate(row, List.of(cell));
+        return notices.send(encode(row, List.of(cell)).toBytes());
     }
 
     /** Evicts the cells of a change that has ended. If it was rejected, the values that it expected may be stale. */
@@ -153,11 +188,11 @@ public final class CachedTable implements ForwardingTable {
         return expected != null && expected.isEmpty();
     }
 
-    private static Bytes encode(Bytes row, List<CellAddress> cells) {
+    /** Encodes a notice. An announcement appends hash codes, which gateways of version 0.1.0 ignore. */
+    private static Encoder encode(Bytes row, List<CellAddress> cells) {
         return new Encoder()
                 .bytes(row)
-                .list(cells, (cell, out) -> out.string(cell.section().name()).bytes(cell.column()))
-                .toBytes();
+                .list(cells, (cell, out) -> out.string(cell.section().name()).bytes(cell.column()));
     }
 
     private synchronized void invalidate(Bytes notice) {
@@ -170,6 +205,10 @@ public final class CachedTable implements ForwardingTable {
         Decoder in = new Decoder(notice);
         Bytes row = in.bytes();
         invalidate(row, in.list(i -> new CellAddress(TableSection.valueOf(i.string()), i.bytes())));
+        expireAnnouncements();
+        while (in.hasRemaining()) {
+            announced.putLast(in.i32(), clock.nanoTime());
+        }
     }
 
     private synchronized void invalidate(Bytes row, Collection<CellAddress> changed) {

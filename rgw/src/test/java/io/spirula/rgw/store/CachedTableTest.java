@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,21 @@ class CachedTableTest {
 
         ofOtherGateway.commit(new RowCompareAndSet(ROW).remove(PHOTOS)).join();
         assertThat(read(table)).isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
+    void aBucketDisappearsForAllGatewaysAtOnce() {
+        List<Bytes> seen = new ArrayList<>(List.of(read(table)));
+        Table observed = new WriteForwardingTable(store.table("root"), change -> {
+            seen.add(read(table));
+            return store.table("root").commit(change).whenComplete((held, error) -> seen.add(read(table)));
+        });
+
+        new CachedTable(observed, notices, new VirtualReactor().clock(), (row, cell) -> false)
+                .commit(new RowCompareAndSet(ROW).remove(PHOTOS, OLD))
+                .join();
+
+        assertThat(seen).containsExactly(OLD, OLD, Bytes.EMPTY);
     }
 
     @Test
