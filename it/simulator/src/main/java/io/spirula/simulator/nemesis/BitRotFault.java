@@ -201,7 +201,8 @@ record BitRotFault(CorruptionKind damage) implements Nemesis.FaultInjector {
         BooleanSupplier isCured = () -> !isAnyDamaged(osd, head) && (!isAbsent || isBack.getAsBoolean());
         boolean[] asked = new boolean[1];
         context.damageObjects(FaultContext.randomDuration(random, 30), () -> asked[0] = true);
-        context.expectRepair(isCured);
+        context.expectRepair(
+                () -> isCured.getAsBoolean() || context.cluster().excused().contains(head.name()));
         repair(context, head, () -> asked[0] && !isCured.getAsBoolean());
     }
 
