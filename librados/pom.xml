@@ -33,7 +33,7 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-Xdoclint:all/protected</arg>
-                <arg>-Xdoclint/package:-io.spirula.librados.objecter,-io.spirula.librados.internal</arg>
+                <arg>-Xdoclint/package:-io.spirula.librados.objecter,-io.spirula.librados.internal,-io.spirula.librados.call</arg>
               </compilerArgs>
             </configuration>
           </execution>

@@ -3,7 +3,6 @@ package io.spirula.librados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.env.Futures;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolSnap;
@@ -23,6 +22,8 @@ import io.spirula.common.pg.PgNlsResponse;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
+import io.spirula.librados.call.ArgumentChecks;
+import io.spirula.librados.call.InFlightOpThrottle;
 import io.spirula.librados.objecter.ObjectNotify;
 import io.spirula.librados.objecter.Operation;
 import io.spirula.librados.objecter.OperationTarget;
@@ -41,16 +42,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An asynchronous I/O context for the objects of one pool. Every method returns a future, which fails with a
  * {@link RadosException} at the latest when the operation times out. If the client's limits of in-flight operations are
  * reached, the calling thread blocks until earlier operations complete. A call on the client's reactor never blocks:
- * its operation is queued instead.
+ * its operation is queued instead, or fails with EAGAIN if 65,536 are. Reads of a client with an executor may be
+ * queued, too.
  *
  * <p>Futures complete on the client's reactor unless the builder was given an executor: dependent actions must not
- * block there.
+ * block there. The {@linkplain io.spirula.librados package} has the rules for arguments and for giving a call up.
  *
  * @see IoCtx the same operations, blocking
  */
@@ -65,7 +68,10 @@ public final class AsyncIoCtx {
     final RadosClient client;
     final PoolRef pool;
     final IoCtxSettings settings;
-    private final @Nullable Executor callbacks;
+    final @Nullable Executor callbacks;
+
+    /** The call of several steps to which the operations belong. Those that are unsent fail when it is given up. */
+    final @Nullable CallFuture<?> series;
 
     /** The pool of an IoCtx. */
     record PoolRef(long id, String name) {}
@@ -80,6 +86,16 @@ public final class AsyncIoCtx {
     }
 
     AsyncIoCtx(RadosClient client, PoolRef pool, IoCtxSettings settings, @Nullable Executor callbacks) {
+        this(client, pool, settings, callbacks, null);
+    }
+
+    private AsyncIoCtx(
+            RadosClient client,
+            PoolRef pool,
+            IoCtxSettings settings,
+            @Nullable Executor callbacks,
+            @Nullable CallFuture<?> series) {
+        this.series = series;
         this.client = client;
         this.pool = pool;
         this.settings = settings;
@@ -90,19 +106,24 @@ public final class AsyncIoCtx {
      * Returns a view of this I/O context whose futures complete on the given executor, or on the reactor if it is null.
      */
     AsyncIoCtx completedBy(@Nullable Executor where) {
-        return where == callbacks ? this : new AsyncIoCtx(client, pool, settings, where);
+        return where == callbacks ? this : new AsyncIoCtx(client, pool, settings, where, series);
     }
 
     AsyncIoCtx with(IoCtxSettings other) {
-        return new AsyncIoCtx(client, pool, other, callbacks);
+        return new AsyncIoCtx(client, pool, other, callbacks, series);
+    }
+
+    /** Returns the context for the steps of a call, or for independent operations. They complete on the reactor. */
+    AsyncIoCtx forStepsOf(@Nullable CallFuture<?> call) {
+        return new AsyncIoCtx(client, pool, settings, null, call);
     }
 
     Duration timeout() {
         return settings.timeout();
     }
 
-    private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start) {
-        return client.call(start, callbacks);
+    private <T> CompletableFuture<T> call(Function<CallFuture<T>, CompletableFuture<T>> start) {
+        return client.call(new CallFuture<>(client, callbacks), start);
     }
 
     private LazyObjectLabel what(Bytes object) {
@@ -377,11 +398,19 @@ public final class AsyncIoCtx {
      * @return a future of the watch, which the caller must close
      */
     public CompletableFuture<Watch> watch(Bytes object, WatchHandler handler, Duration watchTimeout) {
+        Objects.requireNonNull(handler, "handler");
+        ArgumentChecks.timeout(watchTimeout);
         if (object.isEmpty()) {
             return failed(Errno.EINVAL, "an object needs a name");
         }
-        LazyObjectLabel what = what(object);
-        return begin(0, what, () -> new Watch(this, target(object), what, watchTimeout, handler).registered);
+        ThrottledCall<Watch> call =
+                throttledCall(object, OsdOp.FLAG_WRITE | (settings.fullTry() ? OsdOp.FLAG_FULL_TRY : 0), 0);
+        call.releasing(Watch::withdraw);
+        return begin(call, () -> {
+            Watch watch = new Watch(this, target(object), call.what, watchTimeout, handler);
+            call.onGivingUp(watch::withdraw);
+            return watch.registered;
+        });
     }
 
     /**
@@ -409,22 +438,32 @@ public final class AsyncIoCtx {
         if (object.isEmpty()) {
             return failed(Errno.EINVAL, "an object needs a name");
         }
-        int seconds = Math.clamp(notifyTimeout.toSeconds(), 1, Integer.MAX_VALUE);
+        int seconds = Math.clamp(ArgumentChecks.timeout(notifyTimeout).toSeconds(), 1, Integer.MAX_VALUE);
         ObjectNotify.NotifyRequest question =
                 new ObjectNotify.NotifyRequest(payload, seconds, timeout().plus(Duration.ofSeconds(seconds)));
-        return begin(payload.size(), what(object), () -> {
+        ThrottledCall<NotifyReplies> call = throttledCall(object, OsdOp.FLAG_READ, payload.size());
+        return begin(call, () -> {
             CompletableFuture<NotifyReplies> replies = new CompletableFuture<>();
-            client.objecter.lingers().notify(target(object), question, new ObjectNotify.Listener() {
-                @Override
-                public void completed(NotifyReplies all) {
-                    replies.complete(all);
-                }
+            ObjectNotify notify = client.objecter
+                    .lingers()
+                    .notify(target(object), question, new ObjectNotify.Listener() {
+                        @Override
+                        public boolean maySend() {
+                            return call.mayChange();
+                        }
 
-                @Override
-                public void failed(int errno, String reason) {
-                    replies.completeExceptionally(RadosException.of(errno, reason));
-                }
-            });
+                        @Override
+                        public void completed(NotifyReplies all) {
+                            replies.complete(all);
+                        }
+
+                        @Override
+                        public void failed(int errno, String reason) {
+                            replies.completeExceptionally(client.lingerException(errno, reason)
+                                    .written(errno == Errno.ETIMEDOUT || client.isClosed()));
+                        }
+                    });
+            call.onGivingUp(notify::end);
             return replies;
         });
     }
@@ -554,17 +593,12 @@ public final class AsyncIoCtx {
 
     @SuppressWarnings("FutureReturnValueIgnored") // A lock that cannot be released expires.
     private CompletableFuture<HeldLock> hold(Bytes object, LockType type, LockRequest request) {
-        CompletableFuture<HeldLock> result = new CompletableFuture<>();
-        CompletableFuture<HeldLock> taken = client.call(() -> HeldLock.take(completedBy(null), object, type, request));
-        Futures.whenDone(
-                taken,
-                (lock, error) -> RadosClient.on(callbacks, () -> {
-                    RadosClient.finish(result, lock, error);
-                    if (error == null && result.isCancelled()) {
-                        lock.closeAsync();
-                    }
-                }));
-        return result;
+        Objects.requireNonNull(object, "object");
+        Objects.requireNonNull(request, "request");
+        return client.call(
+                new CallFuture<HeldLock>(client, callbacks).releasing(HeldLock::closeAsync),
+                call -> HeldLock.take(
+                        forStepsOf(series != null && call.mayChange() ? series : call), object, type, request));
     }
 
     /**
@@ -575,11 +609,12 @@ public final class AsyncIoCtx {
      * @return a future of the new snapshot
      */
     public CompletableFuture<PoolSnap> createSnapshot(String name) {
-        return call(() -> client.newestMap().thenCompose(map -> {
+        Objects.requireNonNull(name, "name");
+        return call(call -> client.newestMap().thenCompose(map -> {
             if (find(map, name).isPresent()) {
                 throw RadosException.of(Errno.EEXIST, what(name));
             }
-            return client.changePool(PoolOp.CREATE_SNAP, pool.id, 0, name, what(name))
+            return client.changePool(call, PoolOp.CREATE_SNAP, pool.id, 0, name, what(name))
                     .thenCompose(reply -> findSnapshot(name));
         }));
     }
@@ -591,7 +626,8 @@ public final class AsyncIoCtx {
      * @return a future of the snapshot
      */
     public CompletableFuture<PoolSnap> snapshot(String name) {
-        return call(() -> findSnapshot(name));
+        Objects.requireNonNull(name, "name");
+        return call(call -> findSnapshot(name));
     }
 
     private CompletableFuture<PoolSnap> findSnapshot(String name) {
@@ -622,8 +658,9 @@ public final class AsyncIoCtx {
      * @return a future that completes when that is done
      */
     public CompletableFuture<Void> removeSnapshot(String name) {
-        return call(() -> findSnapshot(name)
-                .thenCompose(s -> client.changePool(PoolOp.DELETE_SNAP, pool.id, 0, name, what(name)))
+        Objects.requireNonNull(name, "name");
+        return call(call -> findSnapshot(name)
+                .thenCompose(s -> client.changePool(call, PoolOp.DELETE_SNAP, pool.id, 0, name, what(name)))
                 .thenAccept(reply -> {}));
     }
 
@@ -634,15 +671,20 @@ public final class AsyncIoCtx {
      *
      * @return a future of the snapshot's id
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // An id that no snap context has keeps no data.
     public CompletableFuture<Long> createSelfManagedSnapshot() {
         String what = "a snapshot in pool '" + pool.name + "'";
-        return call(() -> client.changePool(
-                        PoolOp.CREATE_UNMANAGED_SNAP,
-                        pool.id,
-                        0,
-                        settings.namespace().utf8(),
-                        what)
-                .thenApply(reply -> new Decoder(Objects.requireNonNullElse(reply.response(), Bytes.EMPTY)).u64()));
+        return client.call(
+                new CallFuture<Long>(client, callbacks).releasing(this::removeSelfManagedSnapshot),
+                call -> client.changePool(
+                                call,
+                                PoolOp.CREATE_UNMANAGED_SNAP,
+                                pool.id,
+                                0,
+                                settings.namespace().utf8(),
+                                what)
+                        .thenApply(
+                                reply -> new Decoder(Objects.requireNonNullElse(reply.response(), Bytes.EMPTY)).u64()));
     }
 
     /**
@@ -653,7 +695,8 @@ public final class AsyncIoCtx {
      */
     public CompletableFuture<Void> removeSelfManagedSnapshot(long snapshot) {
         String what = "snapshot " + Long.toUnsignedString(snapshot) + " in pool '" + pool.name + "'";
-        return call(() -> client.changePool(
+        return call(call -> client.changePool(
+                        call,
                         PoolOp.DELETE_UNMANAGED_SNAP,
                         pool.id,
                         snapshot,
@@ -764,10 +807,14 @@ public final class AsyncIoCtx {
         if (client.isClosed()) {
             return CompletableFuture.failedFuture(RadosClient.closedException());
         }
-        int cost = steps.isUnthrottled ? InFlightOpThrottle.EXEMPT : client.throttle.cost(steps.inputBytes);
         boolean isWrite = (flags & OsdOp.FLAG_WRITE) != 0;
-        OperationFuture<T> call =
-                new OperationFuture<>(what, read, isWrite || !steps.lastCall.isEmpty(), client, cost, callbacks);
+        InFlightOpThrottle.Permit permit = client.throttle.permit(
+                where,
+                steps.isUnthrottled ? InFlightOpThrottle.Kind.EXEMPT : kind(flags),
+                steps.readsToEnd || steps.outputBytes > MAX_OBJECT_BYTES
+                        ? InFlightOpThrottle.UNKNOWN_SIZE
+                        : steps.inputBytes + steps.outputBytes);
+        OperationFuture<T> call = new OperationFuture<>(this, what, permit, isWrite || !steps.lastCall.isEmpty(), read);
         if (!client.listeners.isEmpty()) {
             Bytes object = where instanceof OperationTarget.OfObject o ? o.name() : Bytes.EMPTY;
             call.observe(new OperationListener.Request(
@@ -777,28 +824,32 @@ public final class AsyncIoCtx {
         Instant mtime = isWrite ? client.reactor.clock().now() : Instant.EPOCH;
         Operation operation =
                 new Operation(where, List.copyOf(steps.ops), flags, snaps, settings.snapshot(), mtime, timeout(), call);
-        long begunNanos = client.reactor.clock().nanoTime();
-        client.admit(cost, timeout(), what, () -> client.objecter.submit(operation, begunNanos), call::fail);
+        call.submit(operation, timeout());
         return call;
     }
 
-    /**
-     * Starts an operation on the reactor once the client's throttle admits it, and releases the throttle when it
-     * completes.
-     */
-    private <T> CompletableFuture<T> begin(long size, Object what, Supplier<CompletableFuture<T>> start) {
+    private InFlightOpThrottle.Kind kind(int flags) {
+        if ((flags & OsdOp.FLAG_WRITE) == 0) {
+            return callbacks == null ? InFlightOpThrottle.Kind.READ : InFlightOpThrottle.Kind.READ_FOR_EXECUTOR;
+        }
+        return (flags & (OsdOp.FLAG_FULL_TRY | OsdOp.FLAG_FULL_FORCE)) == 0
+                ? InFlightOpThrottle.Kind.WRITE
+                : InFlightOpThrottle.Kind.WRITE_DESPITE_FULL;
+    }
+
+    private <T> ThrottledCall<T> throttledCall(Bytes object, int flags, long sizeBytes) {
+        return new ThrottledCall<>(
+                client, callbacks, what(object), client.throttle.permit(target(object), kind(flags), sizeBytes));
+    }
+
+    /** Starts a watch or a notification, which counts against the throttle until its future completes. */
+    private <T> CompletableFuture<T> begin(ThrottledCall<T> call, Supplier<CompletableFuture<T>> start) {
         if (client.isClosed()) {
             return CompletableFuture.failedFuture(RadosClient.closedException());
         }
-        int cost = client.throttle.cost(size);
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Runnable admitted = () -> Futures.whenDone(start.get(), (value, error) -> {
-            client.throttle.release(cost);
-            RadosClient.on(callbacks, () -> RadosClient.finish(result, value, error));
-        });
-        Consumer<RadosException> refused = why -> RadosClient.on(callbacks, () -> result.completeExceptionally(why));
-        client.admit(cost, timeout(), what, admitted, refused);
-        return result;
+        call.admit(
+                timeout(), () -> call.follow(() -> start.get().whenComplete((value, error) -> call.permit.release())));
+        return call;
     }
 
     private static <T> CompletableFuture<T> failed(int errno, String what) {
@@ -818,8 +869,8 @@ public final class AsyncIoCtx {
         if (max <= 0) {
             throw new IllegalArgumentException("max is " + max);
         }
-        PoolEventReader reads = new PoolEventReader(this, max);
-        return call(() -> CompletableFuture.completedFuture(after).thenCompose(reads::read));
+        Objects.requireNonNull(after, "after");
+        return call(call -> new PoolEventReader(forStepsOf(call), max).read(after));
     }
 
     /**
@@ -830,8 +881,8 @@ public final class AsyncIoCtx {
      * @return a future that completes when that is done
      */
     public CompletableFuture<Void> acknowledgeEvents(EventPosition upTo) {
-        PoolEventReader reads = new PoolEventReader(this, 1);
-        return call(() -> CompletableFuture.completedFuture(upTo).thenCompose(reads::acknowledge));
+        Objects.requireNonNull(upTo, "upTo");
+        return call(call -> new PoolEventReader(forStepsOf(call), 1).acknowledge(upTo));
     }
 
     /**
@@ -852,7 +903,7 @@ public final class AsyncIoCtx {
      * @return a future of the page
      */
     public CompletableFuture<Listing> list(ObjectCursor from, int max) {
-        return list(OsdOpCode.PGNLS, Bytes.EMPTY, from, max);
+        return list(OsdOpCode.PGNLS, Bytes.EMPTY, from, max, page -> page);
     }
 
     /**
@@ -867,7 +918,7 @@ public final class AsyncIoCtx {
         if (from.rank() >= end.rank() && !end.isEnd() || from.isEnd()) {
             return CompletableFuture.completedFuture(new Listing(List.of(), ObjectCursor.END));
         }
-        return list(from, max).thenApply(page -> {
+        return list(OsdOpCode.PGNLS, Bytes.EMPTY, from, max, page -> {
             PgPool hashes = client.osdMap().pool(pool.id);
             if (page.next.rank() < end.rank() || hashes == null) {
                 return page;
@@ -887,10 +938,12 @@ public final class AsyncIoCtx {
     CompletableFuture<Listing> listByLocatorKey(ObjectCursor from, int max) {
         Bytes filter =
                 new Encoder().string("").string("").string("neighbours").toBytes(); // without a class and a method
-        return list(OsdOpCode.PGNLS_FILTER, filter, from, max);
+        return list(OsdOpCode.PGNLS_FILTER, filter, from, max, page -> page);
     }
 
-    private CompletableFuture<Listing> list(OsdOpCode code, Bytes filter, ObjectCursor from, int max) {
+    private CompletableFuture<Listing> list(
+            OsdOpCode code, Bytes filter, ObjectCursor from, int max, UnaryOperator<Listing> trim) {
+        ArgumentChecks.notNegative(max, "max");
         Bytes cookie = Bytes.concat(List.of(filter, ObjectId.CODEC.toBytes(from.positionIn(pool.id))));
         ObjectOp op =
                 new ObjectOp(code, new ObjectOpArgs.PgList(max, client.osdMap().epoch()), cookie);
@@ -898,7 +951,7 @@ public final class AsyncIoCtx {
         int flags = OsdOp.FLAG_READ | OsdOp.FLAG_PGOP | OsdOp.FLAG_IGNORE_OVERLAY;
         String what = "listing pool '" + pool.name + "'";
         return with(settings.atSnapshot(ObjectId.HEAD))
-                .submit(pg, what, new ReadOperation().add(op), flags, AsyncIoCtx::readListing);
+                .submit(pg, what, new ReadOperation().add(op), flags, reply -> trim.apply(readListing(reply)));
     }
 
     private static Listing readListing(OsdOpReply reply) {

@@ -12,14 +12,16 @@ import io.spirula.common.monclient.MonCommandResult;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
+import io.spirula.librados.objecter.DaemonCommandClient;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +45,12 @@ public final class AsyncRados {
         this.callbacks = callbacks;
     }
 
-    private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start) {
-        return client.call(start, callbacks);
+    private <T> CompletableFuture<T> call(Function<CallFuture<T>, CompletableFuture<T>> start) {
+        return client.call(new CallFuture<>(client, callbacks), start);
     }
 
     CompletableFuture<OsdMap> latestOsdMap() {
-        return call(client::newestMap);
+        return call(call -> client.newestMap());
     }
 
     /**
@@ -58,7 +60,7 @@ public final class AsyncRados {
      * @return a future that completes when that is done
      */
     public CompletableFuture<Void> waitForLatestOsdMap() {
-        return latestOsdMap().thenAccept(map -> {});
+        return call(call -> client.newestMap().thenAccept(map -> {}));
     }
 
     // Pools.
@@ -70,7 +72,8 @@ public final class AsyncRados {
      * @return a future of the I/O context
      */
     public CompletableFuture<IoCtx> ioCtx(String pool) {
-        return call(() -> idOf(pool).thenApply(id -> ioCtx(id, pool)));
+        Objects.requireNonNull(pool, "pool");
+        return call(call -> idOf(pool).thenApply(id -> ioCtx(id, pool)));
     }
 
     /**
@@ -81,7 +84,7 @@ public final class AsyncRados {
      * @return a future of the I/O context
      */
     public CompletableFuture<IoCtx> ioCtx(long poolId) {
-        return call(() -> client.mapWith(map -> map.pool(poolId) != null).thenApply(map -> {
+        return call(call -> client.mapWith(map -> map.pool(poolId) != null).thenApply(map -> {
             String name = map.poolName(poolId);
             if (name == null) {
                 throw RadosException.of(Errno.ENOENT, "pool " + poolId);
@@ -102,7 +105,8 @@ public final class AsyncRados {
      * @return a future of the pool's id
      */
     public CompletableFuture<Long> poolId(String name) {
-        return call(() -> idOf(name));
+        Objects.requireNonNull(name, "name");
+        return call(call -> idOf(name));
     }
 
     private CompletableFuture<Long> idOf(String pool) {
@@ -122,9 +126,11 @@ public final class AsyncRados {
      * @return a future that completes when that is done
      */
     public CompletableFuture<Void> createPool(String name) {
-        return call(() -> client.osdMap().poolId(name) >= 0
-                ? CompletableFuture.failedFuture(RadosException.of(Errno.EEXIST, "pool '" + name + "'"))
-                : change(PoolOp.CREATE, 0, name));
+        Objects.requireNonNull(name, "name");
+        return call(call -> client.mapWith(map -> map.poolId(name) < 0)
+                .thenCompose(map -> map.poolId(name) >= 0
+                        ? CompletableFuture.failedFuture(RadosException.of(Errno.EEXIST, "pool '" + name + "'"))
+                        : change(call, PoolOp.CREATE, 0, name)));
     }
 
     /**
@@ -135,11 +141,12 @@ public final class AsyncRados {
      * @return a future that completes when that is done
      */
     public CompletableFuture<Void> deletePool(String name) {
-        return call(() -> idOf(name).thenCompose(id -> change(PoolOp.DELETE, id, name)));
+        Objects.requireNonNull(name, "name");
+        return call(call -> idOf(name).thenCompose(id -> change(call, PoolOp.DELETE, id, name)));
     }
 
-    private CompletableFuture<Void> change(int op, long pool, String name) {
-        return client.changePool(op, pool, 0, op == PoolOp.DELETE ? "delete" : name, "pool '" + name + "'")
+    private CompletableFuture<Void> change(CallFuture<?> call, int op, long pool, String name) {
+        return client.changePool(call, op, pool, 0, op == PoolOp.DELETE ? "delete" : name, "pool '" + name + "'")
                 .thenAccept(reply -> {});
     }
 
@@ -152,7 +159,7 @@ public final class AsyncRados {
      */
     public CompletableFuture<ClusterStat> clusterStat() {
         Uuid fsid = client.osdMap().fsid();
-        return call(() -> ask(
+        return call(call -> ask(
                         tid -> new Statfs(tid, 0, fsid, OptionalLong.empty()), "the cluster's usage", StatfsReply.class)
                 .thenApply(reply ->
                         new ClusterStat(reply.totalKib(), reply.usedKib(), reply.availableKib(), reply.objects())));
@@ -167,8 +174,9 @@ public final class AsyncRados {
     public CompletableFuture<PoolUsage> poolUsage(Collection<String> pools) {
         List<String> names = List.copyOf(pools);
         Uuid fsid = client.osdMap().fsid();
-        return call(() -> ask(tid -> new GetPoolStats(tid, 0, fsid, names), "the pools' usage", GetPoolStatsReply.class)
-                .thenApply(reply -> new PoolUsage(reply.stats(), reply.perPool())));
+        return call(
+                call -> ask(tid -> new GetPoolStats(tid, 0, fsid, names), "the pools' usage", GetPoolStatsReply.class)
+                        .thenApply(reply -> new PoolUsage(reply.stats(), reply.perPool())));
     }
 
     private <T> CompletableFuture<T> ask(LongFunction<Message> question, String what, Class<T> answer) {
@@ -186,7 +194,11 @@ public final class AsyncRados {
      * @return a future of the command's result
      */
     public CompletableFuture<CommandResult> monCommand(String json, Bytes input) {
-        return command(() -> client.monClient.command(List.of(json), input, client.settings.monitorTimeout));
+        return command(
+                json,
+                input,
+                client.settings.monitorTimeout,
+                request -> client.monClient.command(List.of(json), input, request.timeout(), request.maySend()));
     }
 
     /**
@@ -208,7 +220,8 @@ public final class AsyncRados {
      * @return a future of the command's result
      */
     public CompletableFuture<CommandResult> osdCommand(int osd, String json, Bytes input) {
-        return command(() -> client.daemonCommands.osd(osd, json, input, client.settings.operationTimeout));
+        return command(
+                json, input, client.settings.operationTimeout, request -> client.daemonCommands.osd(osd, request));
     }
 
     /**
@@ -220,8 +233,13 @@ public final class AsyncRados {
      * @return a future of the command's result
      */
     public CompletableFuture<CommandResult> pgCommand(PgId pg, String json, Bytes input) {
-        return command(() -> client.mapWith(map -> map.pool(pg.pool()) != null)
-                .thenCompose(map -> client.daemonCommands.pg(pg, json, input, client.settings.operationTimeout)));
+        Objects.requireNonNull(pg, "pg");
+        return command(
+                json,
+                input,
+                client.settings.operationTimeout,
+                request -> client.mapWith(map -> map.pool(pg.pool()) != null)
+                        .thenCompose(map -> client.daemonCommands.pg(pg, request)));
     }
 
     /**
@@ -248,9 +266,9 @@ public final class AsyncRados {
     }
 
     private CompletableFuture<CommandResult> managerCommand(String json, Bytes input, boolean tell) {
-        return command(() -> {
+        return command(json, input, client.settings.monitorTimeout, request -> {
             client.wantManager();
-            return client.daemonCommands.manager(json, input, tell, client.settings.monitorTimeout);
+            return client.daemonCommands.manager(request, tell);
         });
     }
 
@@ -264,14 +282,21 @@ public final class AsyncRados {
      * @return a future of the command's result
      */
     public CompletableFuture<CommandResult> tellMonitor(String monitor, String json, Bytes input) {
-        return command(() -> {
+        Objects.requireNonNull(monitor, "monitor");
+        return command(json, input, client.settings.monitorTimeout, request -> {
             var map = Objects.requireNonNull(client.monClient.monMap(), "connected");
-            return client.daemonCommands.monitor(map, monitor, json, input, client.settings.monitorTimeout);
+            return client.daemonCommands.monitor(map, monitor, request);
         });
     }
 
-    private CompletableFuture<CommandResult> command(Supplier<CompletableFuture<MonCommandResult>> start) {
-        return call(() -> start.get()
+    private CompletableFuture<CommandResult> command(
+            String json,
+            Bytes input,
+            Duration timeout,
+            Function<DaemonCommandClient.Request, CompletableFuture<MonCommandResult>> start) {
+        Objects.requireNonNull(json, "json");
+        Objects.requireNonNull(input, "input");
+        return call(call -> start.apply(new DaemonCommandClient.Request(json, input, timeout, call::mayChange))
                 .thenApply(outcome -> new CommandResult(outcome.code(), outcome.status(), outcome.output())));
     }
 }

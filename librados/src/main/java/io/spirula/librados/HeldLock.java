@@ -32,14 +32,16 @@ public final class HeldLock implements AutoCloseable {
     private final Bytes object;
     private final LockType type;
     private final LockRequest request;
-    private final CompletableFuture<RadosException> lost = new CompletableFuture<>();
+    private final CompletableFuture<RadosException> lost;
     private Reactor.Timer renewal = () -> {};
     private Reactor.Timer expiry = () -> {};
     private volatile long expiresNanos;
     private volatile @Nullable RadosException ended;
 
     private HeldLock(AsyncIoCtx io, Bytes object, LockType type, LockRequest request) {
-        this.io = io.with(io.settings.withTimeout(Collections.min(List.of(io.timeout(), request.duration()))));
+        lost = new ClientFuture<>(io.client);
+        this.io = io.forStepsOf(null)
+                .with(io.settings.withTimeout(Collections.min(List.of(io.timeout(), request.duration()))));
         this.object = object;
         this.type = type;
         this.request = request;
@@ -56,7 +58,10 @@ public final class HeldLock implements AutoCloseable {
             complete = complete.withCookie("held-" + io.client.nextLock());
         }
         HeldLock lock = new HeldLock(io, object, type, complete);
-        return lock.send(lock.io, complete).thenApply(v -> lock);
+        return lock.send(lock.io.forStepsOf(io.series), complete).thenApply(v -> {
+            io.client.heldLocks.add(lock);
+            return lock;
+        });
     }
 
     private CompletableFuture<Void> send(AsyncIoCtx through, LockRequest message) {
@@ -94,15 +99,16 @@ public final class HeldLock implements AutoCloseable {
         });
     }
 
-    private void lose(RadosException why) {
+    void lose(RadosException why) {
         if (ended == null) {
             end(why);
-            RadosClient.on(io.client.callbacks, () -> lost.complete(why));
+            io.client.reportLoss(lost, why);
         }
     }
 
     private void end(RadosException why) {
         ended = why;
+        io.client.heldLocks.remove(this);
         cancelTimers();
     }
 
@@ -125,8 +131,8 @@ public final class HeldLock implements AutoCloseable {
 
     /**
      * Returns a future that completes with the reason when the lock has been lost: ENOENT if another client broke the
-     * lock or removed the object, ETIMEDOUT if the lock expired before it could be renewed. The future does not
-     * complete if the lock is closed before.
+     * lock or removed the object, ETIMEDOUT if the lock expired before it could be renewed, ESHUTDOWN if the client has
+     * been closed or blocklisted. The future does not complete if the lock is closed before.
      *
      * @return a future of the reason
      */
@@ -175,7 +181,7 @@ public final class HeldLock implements AutoCloseable {
      * @return a future that completes when that is done
      */
     public CompletableFuture<Void> closeAsync() {
-        return io.client.call(() -> {
+        return io.client.release(() -> {
             if (ended != null) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -191,9 +197,7 @@ public final class HeldLock implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (!io.client.isClosed()) {
-            io.client.await(this::closeAsync, io.timeout());
-        }
+        io.client.awaitRelease(this::closeAsync, io.timeout());
     }
 
     @Override

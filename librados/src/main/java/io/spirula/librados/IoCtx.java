@@ -11,6 +11,7 @@ import io.spirula.common.pg.LockInfo;
 import io.spirula.common.pg.NotifyReplies;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.ReadOperation.OmapPage;
+import io.spirula.librados.call.ArgumentChecks;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -459,6 +460,7 @@ public final class IoCtx {
      * @return a lazy stream, which throws {@link RadosException} if a page cannot be fetched
      */
     public Stream<Map.Entry<Bytes, Bytes>> omapEntries(Bytes object) {
+        Objects.requireNonNull(object, "object");
         return pages(
                 new OmapPage(Map.of(), true),
                 OmapPage::more,
@@ -568,7 +570,7 @@ public final class IoCtx {
     public NotifyReplies notify(Bytes object, Bytes payload, Duration notifyTimeout) {
         return async.client.await(
                 () -> async.notify(object, payload, notifyTimeout),
-                async.timeout().plus(notifyTimeout));
+                async.timeout().plus(ArgumentChecks.timeout(notifyTimeout)));
     }
 
     /**
@@ -745,6 +747,7 @@ public final class IoCtx {
      * @throws RadosException with ENOENT if the snapshot does not exist
      */
     public void rollback(Bytes object, String snapshot) {
+        Objects.requireNonNull(object, "object");
         rollback(object, snapshot(snapshot).id());
     }
 

@@ -3,7 +3,9 @@ package io.spirula.librados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.types.ObjectId;
+import io.spirula.librados.call.ArgumentChecks;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * The settings of an {@link IoCtx}, which apply to all its operations.
@@ -21,6 +23,13 @@ record IoCtxSettings(
         SnapContext snapContext,
         ReadPolicy readPolicy,
         boolean fullTry) {
+    IoCtxSettings {
+        Objects.requireNonNull(namespace, "namespace");
+        Objects.requireNonNull(locatorKey, "locatorKey");
+        Objects.requireNonNull(readPolicy, "readPolicy");
+        timeout = ArgumentChecks.timeout(timeout);
+    }
+
     static IoCtxSettings of(Duration timeout) {
         return new IoCtxSettings(
                 Bytes.EMPTY, Bytes.EMPTY, timeout, ObjectId.HEAD, SnapContext.EMPTY, ReadPolicy.PRIMARY, false);

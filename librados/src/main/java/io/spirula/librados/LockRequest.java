@@ -2,7 +2,9 @@ package io.spirula.librados;
 
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.LockType;
+import io.spirula.librados.call.ArgumentChecks;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Describes an advisory lock to take on an object. {@code LockRequest.of("name")} is enough for a lock that lasts until
@@ -53,12 +55,17 @@ public record LockRequest(
      * @throws IllegalArgumentException if the name is empty or the duration is negative
      */
     public LockRequest {
+        Objects.requireNonNull(cookie, "cookie");
+        Objects.requireNonNull(tag, "tag");
+        Objects.requireNonNull(description, "description");
+        Objects.requireNonNull(renewal, "renewal");
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a lock needs a name");
         }
         if (duration.isNegative()) {
             throw new IllegalArgumentException("negative lock duration: " + duration);
         }
+        duration = ArgumentChecks.timeout(duration);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.spirula.librados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.op.WatchNotify;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
@@ -43,6 +44,7 @@ public final class Notification {
      * @param reply the data for the notifier
      */
     public void acknowledge(Bytes reply) {
+        Objects.requireNonNull(reply, "reply");
         if (answered.compareAndSet(false, true)) {
             answer.accept(message.notifyId(), reply);
         }

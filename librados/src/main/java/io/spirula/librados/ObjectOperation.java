@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
+import io.spirula.librados.call.ArgumentChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,11 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
     String lastCall = "";
 
     long inputBytes;
+
+    /** The bytes of data that the steps read, unless one of them {@link #readsToEnd}. */
+    long outputBytes;
+
+    boolean readsToEnd;
 
     /** Whether the operation overtakes those that wait for the throttle, as the renewal of a lock must. */
     boolean isUnthrottled;
@@ -152,6 +158,8 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
     }
 
     static ObjectOp extent(OsdOpCode code, long offset, long length, Bytes data) {
+        ArgumentChecks.notNegative(offset, "the offset or size");
+        ArgumentChecks.notNegative(length, "the length");
         return new ObjectOp(code, new ObjectOpArgs.Extent(offset, length, 0, 0), data);
     }
 

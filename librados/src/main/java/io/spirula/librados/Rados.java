@@ -61,11 +61,14 @@ public final class Rados implements AutoCloseable {
             @Nullable RadosEnvironment environment,
             @Nullable Executor callbacks,
             List<OperationListener> listeners) {
-        return connect(new RadosClient(config, environment, callbacks, listeners), callbacks);
+        RadosClient client = new RadosClient(config, environment, callbacks, listeners);
+        return connect(client, client.callbacks);
     }
 
     private static CompletableFuture<Rados> connect(RadosClient client, @Nullable Executor callbacks) {
-        return client.call(() -> client.connect().thenApply(map -> new Rados(client)), callbacks);
+        CallFuture<Rados> call = new CallFuture<Rados>(client, callbacks).releasing(Rados::close);
+        call.onGivingUp(client::close);
+        return client.call(call, same -> client.connect().thenApply(map -> new Rados(client)));
     }
 
     /** {@return the same client with asynchronous calls} */

@@ -6,12 +6,14 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.ProcessMetavariables;
 import io.spirula.common.types.EntityName;
+import io.spirula.librados.call.ArgumentChecks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +121,9 @@ public final class RadosBuilder {
      * @return this builder
      */
     public RadosBuilder operationTimeout(Duration timeout) {
-        options.put("rados_osd_op_timeout", timeout.toMillis() + "ms");
+        options.put(
+                "rados_osd_op_timeout",
+                Math.ceilDiv(ArgumentChecks.timeout(timeout).toNanos(), 1_000_000) + "ms");
         return this;
     }
 
@@ -130,7 +134,9 @@ public final class RadosBuilder {
      * @return this builder
      */
     public RadosBuilder connectTimeout(Duration timeout) {
-        options.put("client_mount_timeout", timeout.toMillis() + "ms");
+        options.put(
+                "client_mount_timeout",
+                Math.ceilDiv(ArgumentChecks.timeout(timeout).toNanos(), 1_000_000) + "ms");
         return this;
     }
 
@@ -144,6 +150,7 @@ public final class RadosBuilder {
      *     message then has the nearest name
      */
     public RadosBuilder option(String option, String value) {
+        Objects.requireNonNull(value, "value");
         OptionSupportCheck.ofLibrary(option, value);
         options.put(CephConf.normalize(option), value);
         return this;
@@ -156,7 +163,7 @@ public final class RadosBuilder {
      * @return this builder
      */
     public RadosBuilder listener(OperationListener listener) {
-        listeners.add(listener);
+        listeners.add(Objects.requireNonNull(listener, "listener"));
         return this;
     }
 
@@ -167,7 +174,7 @@ public final class RadosBuilder {
      * @return this builder
      */
     public RadosBuilder executor(Executor executor) {
-        callbacks = executor;
+        callbacks = Objects.requireNonNull(executor, "executor");
         return this;
     }
 
@@ -179,7 +186,7 @@ public final class RadosBuilder {
      * @return this builder
      */
     public RadosBuilder environment(RadosEnvironment shared) {
-        environment = shared;
+        environment = Objects.requireNonNull(shared, "shared");
         return this;
     }
 

@@ -36,10 +36,13 @@ import io.spirula.common.msgr.netty.NettyStartupLogFilter;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.call.CallbackExecutor;
+import io.spirula.librados.call.InFlightOpThrottle;
 import io.spirula.librados.objecter.DaemonCommandClient;
 import io.spirula.librados.objecter.Objecter;
 import io.spirula.librados.objecter.OsdMapSource;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,7 +51,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,7 +62,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The internals of a {@link Rados} client, which all run on one reactor: the messenger, the monitor client and the
- * objecter. Other threads use them through {@link #call} and {@link #admit}.
+ * objecter. Other threads use them through {@link #call} and {@link ThrottledCall}.
  */
 final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, AutoCloseable {
     /**
@@ -71,7 +76,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     final RandomGenerator random;
     final RadosSettings settings;
     /** Completes the futures of asynchronous calls; null for the reactor. */
-    final @Nullable Executor callbacks;
+    final @Nullable CallbackExecutor callbacks;
     /** Runs the handlers of watches. */
     final Executor handlers;
 
@@ -83,6 +88,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     final MonClient monClient;
     final Objecter objecter;
     final DaemonCommandClient daemonCommands;
+    final Set<HeldLock> heldLocks = new LinkedHashSet<>();
 
     private final FutureWaiter waiter;
     /** The reactor if it belongs to this client alone. */
@@ -90,6 +96,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
 
     private final CephxClientAuthenticator auth;
     private final Messenger messenger;
+    private final AtomicBoolean isClosing = new AtomicBoolean();
     private String logSubscription = "";
     private Consumer<LogEntry> logLine = line -> {};
     private long locks;
@@ -105,11 +112,10 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     RadosClient(
             Config config,
             @Nullable RadosEnvironment given,
-            @Nullable Executor callbacks,
+            @Nullable Executor executor,
             List<OperationListener> listeners) {
         this.config = config;
         this.listeners = List.copyOf(listeners);
-        this.callbacks = callbacks;
         settings = new RadosSettings(config);
         List<MonInfo> monitors = InitialMonitors.find(config, names(given));
         AuthSettings authSettings = AuthSettings.configured(EntityType.CLIENT, config);
@@ -119,15 +125,17 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
             NettyStartupLogFilter.clientStarts();
             ownReactor = NettyReactor.start("rados-client"); // from here on nothing may fail
             environment = RadosEnvironment.on(ownReactor);
-            handlers = callbacks != null ? callbacks : RadosClient::runOnThreadOfItsOwn;
         } else {
             ownReactor = null;
             environment = given;
-            handlers = callbacks != null ? callbacks : given.reactor();
         }
         reactor = environment.reactor();
+        callbacks = executor == null
+                ? null
+                : new CallbackExecutor(executor, reactor, settings.operationTimeout, reactor instanceof NettyReactor);
+        handlers = callbacks != null ? callbacks : given == null ? CallbackExecutor::runOnNewThread : this::runOrReject;
         waiter = environment.waiter;
-        throttle = new InFlightOpThrottle(reactor, settings.operationsInFlight, settings.bytesInFlight);
+        throttle = new InFlightOpThrottle(settings.operationsInFlight, settings.bytesInFlight);
         random = environment.random();
         auth = new CephxClientAuthenticator(
                 authSettings,
@@ -160,6 +168,10 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         return text.isEmpty() ? Set.of("host=" + config.host()) : Set.copyOf(List.of(text.split("[;, \t]+")));
     }
 
+    static boolean isInterrupted() {
+        return Thread.currentThread().isInterrupted();
+    }
+
     /** Runs a blocking call although the thread may have been interrupted, and keeps its interrupt status. */
     static <T> T despiteInterrupt(Supplier<T> call) {
         boolean wasInterrupted = Thread.interrupted();
@@ -170,10 +182,6 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
                 Thread.currentThread().interrupt();
             }
         }
-    }
-
-    private static void runOnThreadOfItsOwn(Runnable task) {
-        Thread.ofVirtual().name("rados-watch").start(task);
     }
 
     /**
@@ -199,84 +207,79 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
 
     // Crossing from the callers' threads to the reactor and back.
 
-    /** Runs {@code start} on the reactor. The returned future completes there. */
-    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start) {
-        return call(start, null);
-    }
-
-    /**
-     * Runs {@code start} on the reactor, and returns a future of its result.
-     *
-     * @param where completes the returned future; null for the reactor
-     */
-    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start, @Nullable Executor where) {
+    /** Runs {@code start} on the reactor unless the call has been given up, and ends the call with its outcome. */
+    <T> CallFuture<T> call(CallFuture<T> call, Function<CallFuture<T>, CompletableFuture<T>> start) {
+        Runnable task = () -> {
+            if (closed) {
+                call.fail(closedException());
+            } else if (!call.isGivenUp()) {
+                call.follow(() -> start.apply(call));
+            }
+        };
         if (closed) {
-            return CompletableFuture.failedFuture(closedException());
-        }
-        CompletableFuture<T> result = new CompletableFuture<>();
-        reactor.execute(() -> Futures.whenDone(
-                closed ? CompletableFuture.<T>failedFuture(closedException()) : start.get(),
-                (value, error) -> on(where, () -> finish(result, value, error))));
-        return result;
-    }
-
-    static <T> void finish(CompletableFuture<T> result, T value, @Nullable Throwable error) {
-        if (error == null) {
-            result.complete(value);
-        } else {
-            result.completeExceptionally(RadosException.of(error));
-        }
-    }
-
-    /**
-     * Runs a task that completes a future on the executor {@code where}. If the executor is null or rejects the task,
-     * runs it on the calling thread, so that the future completes in any case.
-     */
-    static void on(@Nullable Executor where, Runnable task) {
-        if (where == null) {
             task.run();
         } else {
-            try {
-                where.execute(task);
-            } catch (RejectedExecutionException e) {
-                task.run();
-            }
+            runOrReject(task);
         }
+        return call;
+    }
+
+    /** Releases a watch or a lock, even if the caller gives up. The future completes on the reactor. */
+    CompletableFuture<Void> release(Supplier<CompletableFuture<Void>> start) {
+        CallFuture<Void> call = new CallFuture<>(this, null);
+        call.mayChange();
+        return call(call, same -> start.get()).copy();
+    }
+
+    /** Waits for a {@link #release}, which starts even if the thread has been interrupted. */
+    void awaitRelease(Supplier<CompletableFuture<Void>> start, Duration timeout) {
+        if (!closed) {
+            checkMayBlock();
+            awaitStarted(start.get(), timeout);
+        }
+    }
+
+    /** Tells the owner of a watch or a lock of its end. */
+    void reportLoss(CompletableFuture<RadosException> lost, RadosException why) {
+        (callbacks == null ? (Executor) Runnable::run : callbacks).execute(() -> lost.complete(why));
     }
 
     static RadosException closedException() {
         return RadosException.of(Errno.ESHUTDOWN, "this client is closed");
     }
 
-    /**
-     * Runs {@code start} on the reactor as soon as the in-flight throttle admits another operation. Blocks until then,
-     * unless it is called on the reactor. The caller must {@linkplain InFlightOpThrottle#release release} the throttle
-     * when the operation completes. The operations of one thread start in call order.
-     *
-     * @param refused called instead if the throttle does not admit the operation within {@code timeout}
-     */
-    void admit(int cost, Duration timeout, Object what, Runnable start, Consumer<RadosException> refused) {
-        if (throttle.tryAcquire(cost)) {
-            reactor.execute(start);
-            return;
-        }
-        CompletableFuture<Void> queued = throttle.acquire(cost, timeout, what).whenComplete((v, error) -> {
-            if (error == null) {
-                reactor.execute(start);
-            } else {
-                refused.accept(RadosException.of(error));
-            }
-        });
-        if (!reactor.isCurrent()) {
-            waitFor(queued, timeout.plus(GRACE));
-        }
+    /** Returns the exception for the failure of a watch or a notification. */
+    RadosException lingerException(int errno, String what) {
+        return closed ? RadosException.of(errno, what) : RadosException.ofOsd(errno, what);
     }
 
     /** Runs {@code task} on the reactor, unless this is closed. */
     void run(Runnable task) {
         if (!closed) {
-            reactor.execute(task);
+            runOrReject(() -> {
+                if (!closed) {
+                    task.run();
+                }
+            });
         }
+    }
+
+    /** Runs a task on the reactor. If that has stopped, the task runs here and finds this client closed. */
+    void runOrReject(Runnable task) {
+        try {
+            reactor.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            closed = true;
+            task.run();
+        }
+    }
+
+    /** Returns whether no operation, watch, notification or lock is left. Called on the reactor. */
+    boolean isIdle() {
+        return throttle.isIdle()
+                && objecter.inFlight() == 0
+                && objecter.lingers().isEmpty()
+                && heldLocks.isEmpty();
     }
 
     /** Returns a number that no other lock of this client has. Called on the reactor. */
@@ -295,20 +298,33 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
      */
     <T> T await(Supplier<CompletableFuture<T>> start, Duration ownTimeout) {
         checkMayBlock();
-        CompletableFuture<T> result = start.get();
+        if (isInterrupted()) {
+            throw RadosException.of(Errno.EINTR, "interrupted");
+        }
+        return awaitStarted(start.get(), ownTimeout);
+    }
+
+    <T> T awaitStarted(CompletableFuture<T> result, Duration ownTimeout) {
         try {
             return waiter.get(result, ownTimeout.plus(GRACE));
         } catch (ExecutionException e) {
             throw RadosException.of(e).copy(); // whose trace shows the caller
         } catch (TimeoutException e) {
-            result.cancel(false);
-            throw RadosException.of(Errno.ETIMEDOUT, "the client's reactor did not complete the call in time", e)
-                    .written(mayWrite(result));
+            return giveUp(
+                    result,
+                    RadosException.of(Errno.ETIMEDOUT, "the client's reactor did not complete the call in time", e));
         } catch (InterruptedException e) {
-            result.cancel(false);
             Thread.currentThread().interrupt();
-            throw RadosException.of(Errno.EINTR, "interrupted", e).written(mayWrite(result));
+            return giveUp(result, RadosException.of(Errno.EINTR, "interrupted", e));
         }
+    }
+
+    /** Cancels a call and throws, unless the call has just succeeded: its result may be a lock. */
+    private static <T> T giveUp(CompletableFuture<T> call, RadosException why) {
+        if (!call.cancel(false) && !call.isCompletedExceptionally()) {
+            return call.resultNow();
+        }
+        throw why.written(!(call instanceof CallFuture<?> known) || known.hasSentChange());
     }
 
     boolean awaitEvent(CompletableFuture<?> event, Duration timeout) {
@@ -326,16 +342,17 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         }
     }
 
-    private void checkMayBlock() {
-        if (reactor.isCurrent()) {
+    /** Returns false on the threads that have to complete this client's futures. */
+    boolean mayBlock() {
+        return !reactor.isCurrent() && (callbacks == null || !callbacks.isCurrent());
+    }
+
+    void checkMayBlock() {
+        if (!mayBlock()) {
             throw new IllegalStateException(
                     "a blocking call on the client's own reactor would wait for itself: use the asynchronous calls"
                             + " there, or continue elsewhere with thenApplyAsync or the builder's executor");
         }
-    }
-
-    private static boolean mayWrite(CompletableFuture<?> call) {
-        return !(call instanceof OperationFuture<?> operation) || operation.mayWrite;
     }
 
     /** Starts a call that sends one or more requests to the monitors, and waits for its end. */
@@ -352,13 +369,15 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
      * @param op {@code PoolOp.*}
      * @param what names the object of the change in error messages
      */
-    CompletableFuture<PoolOpReply> changePool(int op, long pool, long snap, String name, String what) {
+    CompletableFuture<PoolOpReply> changePool(
+            CallFuture<?> call, int op, long pool, long snap, String name, String what) {
         OsdMap known = osdMap();
         return monClient
                 .request(
                         tid -> new PoolOp(tid, known.epoch(), known.fsid(), (int) pool, op, 0, snap, name, -1),
                         "a change of " + what,
-                        settings.monitorTimeout)
+                        settings.monitorTimeout,
+                        call::mayChange)
                 .thenCompose(answer -> {
                     PoolOpReply reply = (PoolOpReply) answer;
                     if (reply.result() < 0) {
@@ -503,26 +522,32 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
 
     @Override
     public void close() {
-        if (closed) {
+        if (isClosing.getAndSet(true)) {
             return;
         }
         closed = true;
-        if (reactor.isCurrent()) {
-            closeParts();
-        } else {
-            CompletableFuture<Void> done = new CompletableFuture<>();
-            reactor.execute(() -> {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        // Even on the reactor, this is a task of its own: a callback may be interrupting the objecter's work.
+        runOrReject(() -> {
+            try {
                 closeParts();
-                done.complete(null);
-            });
-            waitFor(done, GRACE);
+            } finally {
+                done.complete(true);
+            }
+        });
+        if (!reactor.isCurrent()) {
+            waitFor(done, Duration.ZERO);
         }
         if (ownReactor != null) {
             ownReactor.close();
+            if (callbacks != null) {
+                callbacks.reactorStops();
+            }
         }
     }
 
     private void closeParts() {
+        List.copyOf(heldLocks).forEach(lock -> lock.lose(closedException()));
         throttle.close();
         daemonCommands.close();
         objecter.close();
@@ -530,14 +555,16 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         messenger.shutdown();
     }
 
-    /** Waits for a future up to a timeout, and ignores its failure or the timeout. */
-    private void waitFor(CompletableFuture<Void> done, Duration most) {
+    /** Waits for a future that ends by itself within a timeout. Returns false if the thread has been interrupted. */
+    boolean waitFor(CompletableFuture<?> done, Duration ownTimeout) {
         try {
-            waiter.get(done, most);
+            waiter.get(done, ownTimeout.plus(GRACE));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return false;
         } catch (ExecutionException | TimeoutException e) {
             // The task reports its own failure. A stuck reactor is a daemon thread, which ends with the process.
         }
+        return true;
     }
 }

@@ -1,9 +1,12 @@
 package io.spirula.librados;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.env.Futures;
 import io.spirula.common.monclient.MonClientException;
 import io.spirula.common.types.Errno;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -72,8 +75,23 @@ public sealed class RadosException extends RuntimeException {
         }
     }
 
+    /**
+     * The cluster has put this client on its blocklist (ESHUTDOWN), usually to take over one of its locks. The OSDs
+     * refuse all its operations, so close it and connect again. A closed client has the same error number, but not this
+     * class.
+     */
+    public static final class Blocklisted extends RadosException {
+        private Blocklisted(String what, @Nullable Throwable cause) {
+            super(Errno.ESHUTDOWN, "This client is blocklisted, and must connect again", what, cause);
+        }
+    }
+
     private RadosException(int errno, String what, @Nullable Throwable cause) {
-        super(Errno.nameOf(errno) + ": " + Errno.textOf(errno) + (what.isEmpty() ? "" : ": " + what), cause);
+        this(errno, Errno.textOf(errno), what, cause);
+    }
+
+    private RadosException(int errno, String text, String what, @Nullable Throwable cause) {
+        super(Errno.nameOf(errno) + ": " + text + (what.isEmpty() ? "" : ": " + what), cause);
         this.errno = errno;
         detail = what;
     }
@@ -103,7 +121,10 @@ public sealed class RadosException extends RuntimeException {
             case Errno.EDQUOT, Errno.ENOSPC -> new QuotaExceeded(errno, what, cause);
             case Errno.EBUSY -> new Busy(errno, what, cause);
             case Errno.ETIMEDOUT -> new TimedOut(errno, what, cause);
-            default -> new RadosException(errno, what, cause);
+            default ->
+                errno == Errno.ESHUTDOWN && cause instanceof Blocklisted
+                        ? new Blocklisted(what, cause)
+                        : new RadosException(errno, what, cause);
         };
     }
 
@@ -111,7 +132,8 @@ public sealed class RadosException extends RuntimeException {
      * Returns the error of a failed future. Futures that depend on a call's future wrap its RadosException.
      *
      * @param failure what a future has thrown or passed to a callback
-     * @return the RadosException in it; any other exception becomes an EIO
+     * @return the RadosException in it; ECANCELED after {@code cancel} and ETIMEDOUT after {@code orTimeout}, each with
+     *     its {@link #mayHaveWritten}; any other exception becomes an EIO
      */
     public static RadosException of(Throwable failure) {
         Throwable cause = Futures.cause(failure);
@@ -119,9 +141,17 @@ public sealed class RadosException extends RuntimeException {
             case RadosException e -> e;
             case MonClientException e ->
                 of(e.errno(), message(e), e).written(e.errno() == Errno.ETIMEDOUT || e.errno() == Errno.ESHUTDOWN);
+            case CancellationException e when e.getCause() != null -> of(requireNonNull(e.getCause()));
+            case CancellationException e -> of(Errno.ECANCELED, message(e), e).written(true);
+            case TimeoutException e when e.getCause() instanceof RadosException outcome -> outcome;
             case TimeoutException e -> of(Errno.ETIMEDOUT, message(e), e).written(true);
             default -> of(Errno.EIO, cause.toString(), cause).written(true);
         };
+    }
+
+    /** Returns the exception for an error with which an OSD has answered. */
+    static RadosException ofOsd(int errno, String what) {
+        return errno == Errno.ESHUTDOWN ? new Blocklisted(what, null) : of(errno, what);
     }
 
     private static String message(Throwable e) {

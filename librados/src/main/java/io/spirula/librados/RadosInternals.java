@@ -17,6 +17,7 @@ import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.msgr.netty.NettyTransport;
 import io.spirula.common.pg.stats.PoolStats;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
@@ -205,7 +206,7 @@ public final class RadosInternals {
      * task.
      */
     public static Executor handlers(IoCtx io) {
-        return task -> RadosClient.on(io.async.client.handlers, task);
+        return io.async.client.handlers;
     }
 
     /**
@@ -215,7 +216,95 @@ public final class RadosInternals {
      * @throws RadosException if the series fails, or with EINTR
      */
     public static <T> T await(IoCtx io, Supplier<CompletableFuture<T>> series) {
-        return io.async.client.await(() -> series.get().copy(), SERIES_TIMEOUT);
+        io.async.client.checkMayBlock();
+        return io.async.client.awaitStarted(series.get().copy(), SERIES_TIMEOUT);
+    }
+
+    /**
+     * A call of several steps, whose operations use {@link #io}. Once it has been given up, those that are unsent fail
+     * with ECANCELED. Locks are still renewed and released.
+     */
+    public static final class Series<T> {
+        public final IoCtx io;
+        private final CallFuture<T> call;
+
+        public Series(IoCtx base) {
+            call = new CallFuture<>(base.async.client, null);
+            io = new IoCtx(base.async.forStepsOf(call));
+        }
+
+        /** Returns the future for the application. Whoever completes it gives the series up. */
+        public CompletableFuture<T> future() {
+            return call;
+        }
+
+        /** Ends the series with an error of its own, as opposed to one of the caller. */
+        public void fail(Throwable error) {
+            call.failHere(error instanceof RadosException own ? call.ofWholeCall(own) : error);
+        }
+
+        /** Gives the series up, but leaves its future to the caller. */
+        public void withdraw() {
+            call.giveUp(Errno.ECANCELED);
+        }
+
+        /** Starts the steps, and waits for their end. An interrupt gives the series up. */
+        public T await(Supplier<CompletableFuture<T>> steps, Consumer<T> releaseIfLate) {
+            return call.client.await(
+                    () -> {
+                        call.releasing(releaseIfLate).follow(steps);
+                        return call;
+                    },
+                    SERIES_TIMEOUT);
+        }
+    }
+
+    /** Returns the buffers from which a socket can send the blocks of an upload without a copy. */
+    public static DataBufferPool uploadBuffers(IoCtx io) {
+        return reactor(io) instanceof NettyReactor ? NettyTransport.uploadBuffers() : DataBufferPool.NONE;
+    }
+
+    /** Returns an I/O context whose operations do not depend on the {@link Series} of another one. */
+    public static AsyncIoCtx outsideOfSeries(AsyncIoCtx io) {
+        return io.forStepsOf(null);
+    }
+
+    /** Starts asynchronous calls that must wait for the throttle even if the thread has been interrupted. */
+    public static <T> T startDespiteInterrupt(Supplier<T> calls) {
+        return RadosClient.despiteInterrupt(calls);
+    }
+
+    /**
+     * Runs blocking calls that make one change together. If they are cut short, the error says that something may have
+     * been written, because it only knows the last call.
+     */
+    public static <T> T inSteps(Supplier<T> calls) {
+        if (isInterrupted()) {
+            throw RadosException.of(Errno.EINTR, "interrupted");
+        }
+        try {
+            return calls.get();
+        } catch (RadosException e) {
+            throw CallFuture.isCutShort(e) ? afterWrites(e) : e;
+        }
+    }
+
+    /** Works like {@link #inSteps} for calls without a result. */
+    public static void runInSteps(Runnable calls) {
+        inSteps(() -> {
+            calls.run();
+            return true;
+        });
+    }
+
+    /** Returns whether the calling thread has been interrupted. */
+    public static boolean isInterrupted() {
+        return RadosClient.isInterrupted();
+    }
+
+    /** Returns whether a client has no operation, watch, notification or lock left. Called on its reactor. */
+    public static boolean isIdle(Rados rados) {
+        return rados.client.isIdle();
     }
 
     /**

@@ -9,6 +9,7 @@ import static io.spirula.common.config.ClientConf.RADOS_OSD_OP_TIMEOUT;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
+import io.spirula.librados.call.ArgumentChecks;
 import java.time.Duration;
 
 /**
@@ -43,6 +44,6 @@ final class RadosSettings {
     private static Duration span(Config config, Setting<Duration> option) {
         Duration set = config.get(option);
         Duration usual = option.defaultValue().isZero() ? TIMEOUT : option.defaultValue();
-        return set.isPositive() ? set : usual;
+        return set.isPositive() ? ArgumentChecks.timeout(set) : usual;
     }
 }

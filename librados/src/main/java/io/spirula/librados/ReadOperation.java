@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.pg.ListSnapsResponse;
 import io.spirula.common.pg.ListWatchersResponse;
+import io.spirula.librados.call.ArgumentChecks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -72,7 +73,7 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
      * @return the handle of the bytes
      */
     public Step<Bytes> read(long offset, int length) {
-        add(extent(OsdOpCode.READ, offset, length, Bytes.EMPTY));
+        addRead(OsdOpCode.READ, offset, length);
         return step(Function.identity());
     }
 
@@ -85,7 +86,7 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
      * @return the handle of the parts, by their offsets in the object
      */
     public Step<NavigableMap<Long, Bytes>> sparseRead(long offset, int length) {
-        add(extent(OsdOpCode.SPARSE_READ, offset, length, Bytes.EMPTY));
+        addRead(OsdOpCode.SPARSE_READ, offset, length);
         return step(out -> {
             Decoder in = new Decoder(out);
             Map<Long, Long> extents = in.map(Decoder::u64, Decoder::u64);
@@ -134,6 +135,7 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
     }
 
     <T> Step<T> omap(Bytes after, Bytes prefix, int max, Function<Decoder, T> decode) {
+        ArgumentChecks.notNegative(max, "max");
         add(OsdOpCode.OMAPGETVALS, new Encoder().bytes(after).u64(max).bytes(prefix));
         return step(out -> decode.apply(new Decoder(out)));
     }
@@ -146,6 +148,7 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
      * @return the handle of the page of keys
      */
     public Step<OmapKeys> omapKeys(Bytes after, int max) {
+        ArgumentChecks.notNegative(max, "max");
         add(OsdOpCode.OMAPGETKEYS, new Encoder().bytes(after).u64(max));
         return step(out -> {
             Decoder in = new Decoder(out);
@@ -189,6 +192,12 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
     Step<ListSnapsResponse> listSnaps() {
         add(OsdOpCode.LIST_SNAPS);
         return step(ListSnapsResponse.CODEC::fromBytes);
+    }
+
+    private void addRead(OsdOpCode code, long offset, int length) {
+        add(extent(code, offset, length, Bytes.EMPTY));
+        outputBytes += length;
+        readsToEnd |= length == 0;
     }
 
     private static Map<Bytes, Bytes> sorted(Decoder in) {

@@ -1,5 +1,6 @@
 package io.spirula.librados;
 
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.SLF4JServiceProvider;
@@ -15,11 +16,7 @@ final class SilentSlf4j {
      * has a provider or is already initialized.
      */
     static synchronized void start() {
-        // The search for a provider opens all jars of the class path.
-        if (System.getProperty(VERBOSITY) != null
-                || ServiceLoader.load(SLF4JServiceProvider.class).stream()
-                        .findAny()
-                        .isPresent()) {
+        if (System.getProperty(VERBOSITY) != null || !lacksProvider()) {
             return;
         }
         System.setProperty(VERBOSITY, "ERROR"); // read once, when SLF4J starts
@@ -27,6 +24,16 @@ final class SilentSlf4j {
             LoggerFactory.getILoggerFactory();
         } finally {
             System.clearProperty(VERBOSITY);
+        }
+    }
+
+    private static boolean lacksProvider() {
+        try { // The search opens all jars of the class path.
+            return ServiceLoader.load(SLF4JServiceProvider.class).stream()
+                    .findAny()
+                    .isEmpty();
+        } catch (NoClassDefFoundError | ServiceConfigurationError e) {
+            return false; // SLF4J 1.7 has no providers, and a named module may not look for them.
         }
     }
 }

@@ -8,6 +8,7 @@ import io.spirula.librados.objecter.Operation;
 import io.spirula.librados.objecter.OperationTarget;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A watch on an object, until it is closed or {@link WatchHandler#lost} is called. It survives failures of OSDs and
@@ -19,6 +20,8 @@ public final class Watch implements AutoCloseable {
     private final Duration timeout;
     private final WatchEventQueue deliveries;
     private final ObjectWatch core;
+    private final CompletableFuture<RadosException> lost;
+    private volatile @Nullable RadosException ended;
     final CompletableFuture<Watch> registered = new CompletableFuture<>();
 
     /** Begins to register the watch. Called on the reactor. */
@@ -26,8 +29,9 @@ public final class Watch implements AutoCloseable {
         this.what = what;
         client = io.client;
         timeout = io.timeout();
+        lost = new ClientFuture<>(client);
         deliveries = new WatchEventQueue(
-                handler, handler instanceof RadosInternals.ReactorWatchHandler ? client.reactor : client.handlers);
+                handler, handler instanceof RadosInternals.ReactorWatchHandler ? client::runOrReject : client.handlers);
         int seconds = Math.clamp(watchTimeout.toSeconds(), 0, Integer.MAX_VALUE);
         core = client.objecter.lingers().watch(object, seconds, timeout, io.settings.fullTry(), new WatchListener());
     }
@@ -40,7 +44,8 @@ public final class Watch implements AutoCloseable {
 
         @Override
         public void failed(int errno, String reason) {
-            registered.completeExceptionally(RadosException.of(errno, reason));
+            deliveries.close();
+            registered.completeExceptionally(client.lingerException(errno, reason));
         }
 
         @Override
@@ -50,8 +55,27 @@ public final class Watch implements AutoCloseable {
 
         @Override
         public void lost(int errno, String reason) {
-            deliveries.end(cookie(), RadosException.of(errno, what + ": the watch was lost"));
+            RadosException why = client.lingerException(errno, what + ": the watch was lost");
+            ended = why;
+            deliveries.end(cookie(), why);
+            client.reportLoss(lost, why);
         }
+    }
+
+    /** Ends a watch whose caller has given up. */
+    void withdraw() {
+        deliveries.close();
+        client.run(core::withdraw);
+    }
+
+    /**
+     * Returns a future that completes when the watch is lost, with the reason that {@link WatchHandler#lost} gets. The
+     * future does not complete if the watch is closed before.
+     *
+     * @return a future of the reason
+     */
+    public CompletableFuture<RadosException> lost() {
+        return lost.copy();
     }
 
     private void acknowledge(long notification, Bytes reply) {
@@ -73,9 +97,17 @@ public final class Watch implements AutoCloseable {
      * @throws RadosException if the watch has ended
      */
     public Duration check() {
+        RadosException why = ended;
+        if (why != null) {
+            throw why.copy();
+        }
         long age = client.reactor.isCurrent()
                 ? core.ageMillis()
-                : client.await(() -> client.call(() -> CompletableFuture.completedFuture(core.ageMillis())), timeout);
+                : client.await(
+                        () -> client.call(
+                                new CallFuture<Long>(client, null),
+                                call -> CompletableFuture.completedFuture(core.ageMillis())),
+                        timeout);
         if (age < 0) {
             throw RadosException.of((int) -age, "watch " + cookie());
         }
@@ -91,11 +123,11 @@ public final class Watch implements AutoCloseable {
     public CompletableFuture<Void> closeAsync() {
         deliveries.close();
         CompletableFuture<Void> done = new CompletableFuture<>();
-        return client.call(() -> {
+        return client.release(() -> {
             core.end(Operation.Listener.of(
                     reply -> {
                         if (reply.result() < 0 && reply.result() != -Errno.ENOENT) {
-                            done.completeExceptionally(RadosException.of(-reply.result(), "ending a watch"));
+                            done.completeExceptionally(RadosException.ofOsd(-reply.result(), "ending a watch"));
                         } else {
                             done.complete(null); // an object's watches end with the object
                         }
@@ -107,8 +139,6 @@ public final class Watch implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!client.isClosed()) {
-            client.await(this::closeAsync, timeout);
-        }
+        client.awaitRelease(this::closeAsync, timeout);
     }
 }

@@ -2,7 +2,6 @@ package io.spirula.librados;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,11 +50,7 @@ final class WatchEventQueue {
     private void start() {
         if (!running) {
             running = true;
-            try {
-                executor.execute(this::run);
-            } catch (RejectedExecutionException e) { // the user has shut it down
-                close();
-            }
+            executor.execute(this::run);
         }
     }
 
@@ -63,7 +58,7 @@ final class WatchEventQueue {
         for (Runnable next = next(); next != null; next = next()) {
             try {
                 next.run();
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn("a watch's handler failed", e);
             }
         }

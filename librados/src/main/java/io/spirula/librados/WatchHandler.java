@@ -19,8 +19,9 @@ public interface WatchHandler {
     void notified(Notification notification);
 
     /**
-     * Called when the watch has ended: the object was removed (ENOTCONN), or this client was silent for too long
-     * (ETIMEDOUT). No further event comes; register a new watch to continue.
+     * Called when the watch has ended: the object was removed (ENOTCONN), this client was silent for too long
+     * (ETIMEDOUT), or it has been closed (ESHUTDOWN) or blocklisted (ENOTCONN or ESHUTDOWN). No further event comes;
+     * register a new watch to continue.
      *
      * @param cookie the watch's cookie
      * @param why the reason

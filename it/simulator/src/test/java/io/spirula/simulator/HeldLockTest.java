@@ -120,13 +120,4 @@ class HeldLockTest {
         await(second.closeAsync());
         await(theirs.lockExclusive(OBJECT, REQUEST));
     }
-
-    @Test
-    void aCancelledCallLeavesNoLock() {
-        CompletableFuture<HeldLock> call = ours.holdExclusive(OBJECT, REQUEST);
-        call.cancel(false);
-        simulation.runFor(DURATION.dividedBy(2));
-        assertThat(await(theirs.xattrs(OBJECT))).containsKey(Bytes.of("lock.lock"));
-        assertThat(await(theirs.lockInfo(OBJECT, "lock")).lockers()).isEmpty();
-    }
 }

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DaemonCommandClient {
     private static final Duration RETRY = Duration.ofMillis(250);
+
+    /** @param maySend is asked right before each attempt; after a refusal, the command only waits for its timeout */
+    public record Request(String json, Bytes input, Duration timeout, BooleanSupplier maySend) {}
 
     /**
      * The receiver of a command.
@@ -48,13 +52,15 @@ public final class DaemonCommandClient {
     private static final class PendingCommand {
         final CommandDestination target;
         final Message message;
+        final BooleanSupplier maySend;
         final CompletableFuture<MonCommandResult> answer = new CompletableFuture<>();
         Reactor.Timer deadline = () -> {};
 
         @Nullable
         Connection sentOn;
 
-        PendingCommand(CommandDestination target, Message message) {
+        PendingCommand(CommandDestination target, Message message, BooleanSupplier maySend) {
+            this.maySend = maySend;
             this.target = target;
             this.message = message;
         }
@@ -79,7 +85,7 @@ public final class DaemonCommandClient {
         this.fsid = fsid;
     }
 
-    public CompletableFuture<MonCommandResult> osd(int osd, String json, Bytes input, Duration timeout) {
+    public CompletableFuture<MonCommandResult> osd(int osd, Request request) {
         OsdMap map = objecter.map();
         if (map != null && !map.exists(osd)) {
             return failed(Errno.ENOENT, "osd." + osd + " does not exist");
@@ -88,10 +94,10 @@ public final class DaemonCommandClient {
             return failed(Errno.ENXIO, "osd." + osd + " is down");
         }
         var target = new CommandDestination(() -> objecter.connectionTo(osd), () -> "from osd." + osd);
-        return submit(target, false, json, input, timeout);
+        return submit(target, false, request);
     }
 
-    public CompletableFuture<MonCommandResult> pg(PgId pg, String json, Bytes input, Duration timeout) {
+    public CompletableFuture<MonCommandResult> pg(PgId pg, Request request) {
         OsdMap map = objecter.map();
         if (map != null && map.pool(pg.pool()) == null) {
             return failed(Errno.ENOENT, "placement group " + pg + " does not exist");
@@ -103,7 +109,7 @@ public final class DaemonCommandClient {
         }
         var target = new CommandDestination(
                 () -> objecter.connectionTo(pg), () -> "from the primary OSD of placement group " + pg);
-        return submit(target, false, json, input, timeout);
+        return submit(target, false, request);
     }
 
     /**
@@ -111,15 +117,14 @@ public final class DaemonCommandClient {
      *
      * @param tell whether the command is for the manager daemon ({@code ceph tell mgr}) instead of its modules
      */
-    public CompletableFuture<MonCommandResult> manager(String json, Bytes input, boolean tell, Duration timeout) {
+    public CompletableFuture<MonCommandResult> manager(Request request, boolean tell) {
         Supplier<String> waitingFor = () ->
                 managerAddrs.isEmpty() ? "because there is no active manager" : "from the manager at " + managerAddrs;
-        return submit(new CommandDestination(this::managerConnection, waitingFor), !tell, json, input, timeout);
+        return submit(new CommandDestination(this::managerConnection, waitingFor), !tell, request);
     }
 
     /** Sends a command to one monitor, given by its name or rank. */
-    public CompletableFuture<MonCommandResult> monitor(
-            MonMap map, String nameOrRank, String json, Bytes input, Duration timeout) {
+    public CompletableFuture<MonCommandResult> monitor(MonMap map, String nameOrRank, Request request) {
         String name = nameOrRank;
         if (map.rank(name) < 0 && name.matches("\\d{1,4}") && Integer.parseInt(name) < map.size()) {
             name = map.ranks().get(Integer.parseInt(name));
@@ -130,27 +135,28 @@ public final class DaemonCommandClient {
         }
         String from = "from mon." + name + " at " + addrs;
         var target = new CommandDestination(() -> messenger.connect(EntityType.MON, addrs), () -> from);
-        return submit(target, false, json, input, timeout);
+        return submit(target, false, request);
     }
 
     private static CompletableFuture<MonCommandResult> failed(int errno, String what) {
         return CompletableFuture.failedFuture(new MonClientException(errno, what));
     }
 
-    private CompletableFuture<MonCommandResult> submit(
-            CommandDestination target, boolean forModules, String json, Bytes input, Duration timeout) {
+    private CompletableFuture<MonCommandResult> submit(CommandDestination target, boolean forModules, Request request) {
         long tid = ++lastTid;
-        List<String> words = List.of(json);
+        List<String> words = List.of(request.json);
+        Bytes input = request.input;
+        Duration timeout = request.timeout;
         Message message =
                 forModules ? new MgrCommand(tid, fsid.get(), words, input) : new Command(tid, fsid.get(), words, input);
-        PendingCommand command = new PendingCommand(target, message);
+        PendingCommand command = new PendingCommand(target, message, request.maySend);
         pending.put(tid, command);
         command.deadline = reactor.schedule(timeout, () -> {
             if (pending.remove(tid) != null) {
                 command.answer.completeExceptionally(new MonClientException(
                         Errno.ETIMEDOUT,
                         "no answer within " + timeout.toMillis() / 1000.0 + " s " + target.waitingFor.get()
-                                + " to the command " + json));
+                                + " to the command " + request.json));
             }
         });
         sendWhatCanBeSent();
@@ -180,7 +186,9 @@ public final class DaemonCommandClient {
             Connection connection = command.target.connection.get();
             if (connection != null && connection != command.sentOn) {
                 command.sentOn = connection;
-                connection.send(command.message);
+                if (command.maySend.getAsBoolean()) {
+                    connection.send(command.message);
+                }
             }
             waiting |= command.sentOn == null;
         }

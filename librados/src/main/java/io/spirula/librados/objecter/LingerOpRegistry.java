@@ -51,9 +51,15 @@ public final class LingerOpRegistry {
     }
 
     /** Notifies all watchers of an object. {@code listener} gets their replies. */
-    public void notify(
+    public ObjectNotify notify(
             OperationTarget.OfObject object, ObjectNotify.NotifyRequest question, ObjectNotify.Listener listener) {
-        begin(new ObjectNotify(++lastCookie, object, question, objecter, listener));
+        ObjectNotify notify = new ObjectNotify(++lastCookie, object, question, objecter, listener);
+        begin(notify);
+        return notify;
+    }
+
+    public boolean isEmpty() {
+        return byCookie.isEmpty();
     }
 
     private void begin(LingerOp linger) {

@@ -41,6 +41,11 @@ public final class ObjectNotify extends LingerOp {
         void completed(NotifyReplies replies);
 
         void failed(int errno, String reason);
+
+        /** Called each time right before the notification is sent. A listener that refuses must end it. */
+        default boolean maySend() {
+            return true;
+        }
     }
 
     private final NotifyRequest question;
@@ -87,7 +92,22 @@ public final class ObjectNotify extends LingerOp {
                 .bytes(question.payload)
                 .toBytes();
         ObjectOp op = new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(cookie), input);
-        return operation(op, OsdOp.FLAG_READ, Operation.Listener.of(this::answered, this::fail));
+        return operation(op, OsdOp.FLAG_READ, new Operation.Listener() {
+            @Override
+            public boolean maySendTo(int osd) {
+                return listener.maySend();
+            }
+
+            @Override
+            public void answered(OsdOpReply reply) {
+                ObjectNotify.this.answered(reply);
+            }
+
+            @Override
+            public void failed(int errno, String reason) {
+                fail(errno, reason);
+            }
+        });
     }
 
     private void answered(OsdOpReply reply) {
@@ -123,7 +143,8 @@ public final class ObjectNotify extends LingerOp {
         listener.failed(errno, reason);
     }
 
-    private void end() {
+    /** Ends the notification without a call of its listener. */
+    public void end() {
         deadline.cancel();
         objecter.lingers().remove(this);
         objecter.cancel(registration);

@@ -37,7 +37,7 @@ public final class ObjectWatch extends LingerOp {
          */
         void notified(WatchNotify notification);
 
-        /** Called when the watch has ended, with ENOTCONN or ETIMEDOUT. No other event follows. */
+        /** Called when the watch has ended, with ENOTCONN, ETIMEDOUT or ESHUTDOWN. No other event follows. */
         void lost(int errno, String reason);
     }
 
@@ -54,6 +54,7 @@ public final class ObjectWatch extends LingerOp {
     private Operation registration;
     private @Nullable Operation ping;
     private Reactor.Timer nextPing = () -> {};
+    private boolean wasSent;
     private int generation;
     private int endErrno;
     private long validThroughNanos;
@@ -89,6 +90,7 @@ public final class ObjectWatch extends LingerOp {
 
     @Override
     public void send() {
+        wasSent |= registration.attempts > 0;
         objecter.cancel(registration);
         cancelPing();
         registration = switch (state) {
@@ -217,6 +219,18 @@ public final class ObjectWatch extends LingerOp {
                 Operation.Listener.of(answer -> {}, (errno, reason) -> {})));
     }
 
+    /** Ends a watch that nobody wants any more. If the OSD does not learn of that, the watch times out there. */
+    public void withdraw() {
+        if (state == State.ENDED) {
+            return;
+        }
+        if (wasSent || registration.attempts > 0) {
+            end(Operation.Listener.of(reply -> {}, (errno, reason) -> {}));
+        } else {
+            endWith(Errno.ENOTCONN);
+        }
+    }
+
     /** Ends the watch. Its listener gets no further event; {@code done} gets the OSD's reply. */
     public void end(Operation.Listener done) {
         endWith(Errno.ENOTCONN);
@@ -229,6 +243,8 @@ public final class ObjectWatch extends LingerOp {
         endWith(Errno.ENOTCONN);
         if (registering) {
             listener.failed(Errno.ESHUTDOWN, "the client was closed");
+        } else {
+            listener.lost(Errno.ESHUTDOWN, "the client was closed");
         }
     }
 

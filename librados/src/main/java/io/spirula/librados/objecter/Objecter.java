@@ -140,7 +140,7 @@ public final class Objecter {
     }
 
     /** Cancels an operation. Its listener is not notified. The OSD may have carried it out. */
-    void cancel(Operation op) {
+    public void cancel(Operation op) {
         inFlight.remove(op);
     }
 
@@ -206,11 +206,10 @@ public final class Objecter {
         PgMappingAtEpoch target = Objects.requireNonNull(op.target);
         op.blocked = !session.backoffs.isEmpty() && session.backoffs.covers(target.shard(), op.object);
         Connection connection = session.connection;
-        if (op.blocked || connection == null) {
+        if (op.blocked || connection == null || !op.listener.maySendTo(session.osd)) {
             return;
         }
         op.sentNanos = reactor.clock().nanoTime();
-        op.listener.sent(session.osd);
         connection.send(new OsdOp(
                 op.tid,
                 target.shard(),
@@ -534,8 +533,7 @@ public final class Objecter {
         long now = reactor.clock().nanoTime();
         boolean laggy = false;
         for (Operation op : inFlight.inOrder()) {
-            if (op.deadlineNanos - now <= 0) {
-                inFlight.remove(op);
+            if (op.deadlineNanos - now <= 0 && inFlight.remove(op)) {
                 op.listener.failed(
                         Errno.ETIMEDOUT, "waited " + op.timeout.toMillis() / 1000.0 + " s for " + op.waitingFor());
             } else if (op.session == null) {

@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class Operation {
     /** Gets the result of an operation. It ends with exactly one call, on the reactor. */
     public interface Listener {
-        /** Called before the end, each time that the operation is sent to an OSD. */
-        default void sent(int osd) {}
+        /** Called each time right before the operation is sent. A listener that refuses must cancel the operation. */
+        default boolean maySendTo(int osd) {
+            return true;
+        }
 
         /** Called with an OSD's reply. Its result may be an error. */
         void answered(OsdOpReply reply);

@@ -2,6 +2,8 @@ package io.spirula.librados.objecter;
 
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.monclient.MonClientException;
+import io.spirula.common.types.Errno;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +54,7 @@ public final class OsdMapWaiters {
     }
 
     void close() {
-        fail(new TimeoutException("the client is closed"));
+        fail(new MonClientException(Errno.ESHUTDOWN, "the client is closed"));
     }
 
     void fail(Exception why) {

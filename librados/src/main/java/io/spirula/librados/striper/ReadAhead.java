@@ -1,7 +1,6 @@
 package io.spirula.librados.striper;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.env.Futures;
 import io.spirula.librados.HeldLock;
 import io.spirula.librados.RadosInternals;
 import java.util.ArrayDeque;
@@ -16,6 +15,7 @@ final class ReadAhead {
     private static final int FIRST_BYTES = 128 << 10;
 
     final StripeLayout layout;
+    private final RadosInternals.Series<Void> series;
     private final StripedParts parts;
     /** The lock that excludes uploads, truncation and removal; null in a snapshot, which never changes. */
     private final @Nullable HeldLock lock;
@@ -28,7 +28,8 @@ final class ReadAhead {
     private @Nullable CompletableFuture<Void> released;
 
     private ReadAhead(StripedParts parts, StripedHeader header, @Nullable HeldLock lock) {
-        this.parts = parts;
+        series = new RadosInternals.Series<>(parts.io);
+        this.parts = parts.in(series);
         this.lock = lock;
         layout = header.layout();
         size = header.size();
@@ -46,18 +47,9 @@ final class ReadAhead {
     }
 
     /** Opens an object and waits for that. If the thread is interrupted, the lock is released when it arrives. */
+    @SuppressWarnings("FutureReturnValueIgnored") // A lock that cannot be released expires.
     static ReadAhead openBlocking(StripedParts parts) {
-        CompletableFuture<Boolean> isAbandoned = new CompletableFuture<>();
-        try {
-            return parts.await(() -> {
-                CompletableFuture<ReadAhead> opened = open(parts);
-                Futures.whenDone(isAbandoned.thenCompose(v -> opened).thenCompose(ReadAhead::close), (v, error) -> {});
-                return opened;
-            });
-        } catch (RuntimeException e) {
-            isAbandoned.complete(true);
-            throw e;
-        }
+        return parts.call(ReadAhead::open, ReadAhead::close);
     }
 
     long size() {
@@ -117,6 +109,7 @@ final class ReadAhead {
     }
 
     CompletableFuture<Void> close() {
+        withdraw();
         inFlight.clear();
         if (released == null) {
             released = lock == null ? StripedParts.nothing() : StripedParts.release(lock);
@@ -127,5 +120,10 @@ final class ReadAhead {
     /** Releases the lock and waits for that, also on a thread that has been interrupted. */
     void closeBlocking() {
         RadosInternals.awaitCleanup(parts.io, this::close);
+    }
+
+    /** Fails the reads that have not been sent. */
+    void withdraw() {
+        series.withdraw();
     }
 }

@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
@@ -37,6 +38,7 @@ import java.util.function.Supplier;
 public final class StripedChannel implements SeekableByteChannel {
     private static final Set<OpenOption> SUPPORTED = Set.of(READ, WRITE, APPEND, CREATE, CREATE_NEW, TRUNCATE_EXISTING);
 
+    private final RadosInternals.Series<Void> series;
     private final StripedParts parts;
     private final boolean reads;
     private final boolean writes;
@@ -61,7 +63,8 @@ public final class StripedChannel implements SeekableByteChannel {
         if (!SUPPORTED.containsAll(options)) {
             throw new UnsupportedOperationException("an object cannot be opened with " + options);
         }
-        this.parts = parts;
+        series = new RadosInternals.Series<>(parts.io);
+        this.parts = parts.in(series);
         appends = options.contains(APPEND);
         writes = appends || options.contains(WRITE);
         reads = !writes || options.contains(READ);
@@ -71,21 +74,25 @@ public final class StripedChannel implements SeekableByteChannel {
         if (writes && RadosInternals.isAtSnapshot(parts.io)) {
             throw RadosException.of(Errno.EROFS, "a snapshot cannot be changed: " + parts);
         }
-        boolean mustBeNew = writes && options.contains(CREATE_NEW);
-        boolean mayCreate = mustBeNew || writes && options.contains(CREATE);
-        boolean isNew = mayCreate && parts.await(parts::createIfMissing);
+        ahead = writes ? RadosInternals.inSteps(() -> openForWriting(parts, options)) : ReadAhead.openBlocking(parts);
+        behind = new WriteBehind(ahead.layout, parts.striper.parallelism, DataBufferPool.NONE);
+        size = ahead.size();
+        storedSize = size;
+    }
+
+    private static ReadAhead openForWriting(StripedParts parts, Set<OpenOption> options) {
+        boolean mustBeNew = options.contains(CREATE_NEW);
+        boolean mayCreate = mustBeNew || options.contains(CREATE);
+        boolean isNew = mayCreate && parts.call(StripedParts::createIfMissing);
         if (mustBeNew && !isNew) {
             throw RadosException.of(Errno.EEXIST, parts.toString());
         }
-        if (writes && !isNew && options.contains(TRUNCATE_EXISTING)) {
-            parts.await(() -> parts.truncate(0));
-        } else if (writes && !mayCreate) {
-            parts.await(() -> parts.header().thenCompose(parts::finishTruncation));
+        if (!isNew && options.contains(TRUNCATE_EXISTING)) {
+            parts.call(own -> own.truncate(0));
+        } else if (!mayCreate) {
+            parts.call(own -> own.header().thenCompose(own::finishTruncation));
         }
-        ahead = ReadAhead.openBlocking(parts);
-        behind = new WriteBehind(ahead.layout, parts.striper.parallelism);
-        size = ahead.size();
-        storedSize = size;
+        return ReadAhead.openBlocking(parts);
     }
 
     @Override
@@ -215,6 +222,9 @@ public final class StripedChannel implements SeekableByteChannel {
     private <T> T await(Supplier<CompletableFuture<T>> start) throws IOException {
         try {
             return checked(() -> parts.await(() -> {
+                if (RadosInternals.isInterrupted()) {
+                    throw RadosInternals.afterWrites(RadosException.of(Errno.EINTR, "interrupted"));
+                }
                 CompletableFuture<T> started = start.get();
                 step = started;
                 return started;
@@ -227,6 +237,8 @@ public final class StripedChannel implements SeekableByteChannel {
 
     private void release() {
         isClosed = true;
+        series.withdraw();
+        ahead.withdraw();
         RadosInternals.awaitCleanup(
                 parts.io,
                 () -> StripedParts.settled(step)

@@ -1,14 +1,19 @@
 package io.spirula.librados.striper;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.Errno;
 import io.spirula.librados.ObjectStat;
 import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.IllegalBlockingModeException;
 import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.SelectableChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
@@ -56,7 +61,9 @@ import java.util.function.LongConsumer;
  */
 public final class StripedObject {
     /** The most bytes of one call to a channel, which the JDK copies through a direct buffer of that size. */
-    private static final int COPY_BYTES = 256 << 10;
+    private static final int COPY_BYTES = WriteBehind.COPY_BYTES;
+
+    private static final int FIRST_READ_BYTES = 16 << 10;
 
     /** Writes the data of an upload. */
     @FunctionalInterface
@@ -95,7 +102,7 @@ public final class StripedObject {
      *     exception.
      */
     public StripedObject withProgress(LongConsumer bytesDone) {
-        return new StripedObject(parts, bytesDone);
+        return new StripedObject(parts, Objects.requireNonNull(bytesDone, "bytesDone"));
     }
 
     /**
@@ -107,8 +114,10 @@ public final class StripedObject {
      * @throws RadosException with EBUSY while the object is in use, or with EINTR if the thread is interrupted
      */
     public long upload(Path file) throws IOException {
-        try (InputStream source = Files.newInputStream(file)) {
+        try (ReadableByteChannel source = Files.newByteChannel(file)) {
             return upload(source);
+        } catch (ClosedByInterruptException e) {
+            throw RadosInternals.afterWrites(RadosException.of(Errno.EINTR, "interrupted", e));
         }
     }
 
@@ -122,11 +131,12 @@ public final class StripedObject {
      */
     public long upload(InputStream source) throws IOException {
         return fill(out -> {
-            for (int count = 0; count >= 0; ) {
-                ByteBuffer space = out.space();
-                int at = space.arrayOffset() + space.position();
-                count = source.read(space.array(), at, Math.min(space.remaining(), COPY_BYTES));
-                space.position(space.position() + Math.max(0, count));
+            byte[] piece = new byte[FIRST_READ_BYTES];
+            for (int count = source.read(piece); count >= 0; count = source.read(piece)) {
+                out.write(piece, 0, count);
+                if (count == piece.length && count < COPY_BYTES) {
+                    piece = new byte[4 * count];
+                }
             }
         });
     }
@@ -140,7 +150,16 @@ public final class StripedObject {
      * @throws RadosException with EBUSY while the object is in use, or with EINTR if the thread is interrupted
      */
     public long upload(ReadableByteChannel source) throws IOException {
-        return upload(Channels.newInputStream(source));
+        if (source instanceof SelectableChannel selectable && !selectable.isBlocking()) {
+            throw new IllegalBlockingModeException();
+        }
+        return fill(out -> {
+            for (int count = 0; count >= 0; ) {
+                ByteBuffer space = out.space();
+                count = source.read(space.slice(space.position(), Math.min(space.remaining(), COPY_BYTES)));
+                space.position(space.position() + Math.max(0, count));
+            }
+        });
     }
 
     /**
@@ -241,6 +260,7 @@ public final class StripedObject {
      * @throws RadosException with ENOENT if the object does not exist, or with EBUSY while it is being replaced
      */
     public long download(OutputStream target) throws IOException {
+        Objects.requireNonNull(target, "target");
         ReadAhead blocks = ReadAhead.openBlocking(parts);
         try {
             return copy(blocks, target);
@@ -323,13 +343,13 @@ public final class StripedObject {
      */
     public void write(long offset, Bytes data) {
         checkRange(offset, data.size());
-        parts.await(() -> parts.createIfMissing()
+        parts.call(own -> own.createIfMissing()
                 .thenCompose(isNew -> StripedParts.under(
-                        parts.lockShared(),
-                        lock -> parts.header()
-                                .thenCompose(header -> parts.prepareWrite(header.layout(), offset, data.size(), true)
+                        own.lockShared(),
+                        lock -> own.header()
+                                .thenCompose(header -> own.prepareWrite(header.layout(), offset, data.size(), true)
                                         .thenCompose(
-                                                v -> StripedParts.afterWrites(parts.write(header.layout(), offset, data)
+                                                v -> StripedParts.afterWrites(own.write(header.layout(), offset, data)
                                                         .thenRun(lock::check)))))));
     }
 
@@ -370,7 +390,7 @@ public final class StripedObject {
      * @throws RadosException with ENOENT if the object does not exist
      */
     public long size() {
-        return parts.await(parts::header).size();
+        return parts.call(StripedParts::header).size();
     }
 
     /**
@@ -413,12 +433,12 @@ public final class StripedObject {
      * @throws IllegalArgumentException if the name is one of the striper's own
      */
     public void setXattr(String name, Bytes value) {
+        Objects.requireNonNull(value, "value");
         checkAttribute(name);
-        parts.await(() -> parts.createIfMissing()
+        parts.call(own -> own.createIfMissing()
                 .thenCompose(isNew -> StripedParts.under(
-                        parts.lockShared(),
-                        lock -> parts.data.operate(
-                                parts.first, lock.guardedWrite().setXattr(name, value)))));
+                        own.lockShared(),
+                        lock -> own.data.operate(own.first, lock.guardedWrite().setXattr(name, value)))));
     }
 
     /**
@@ -442,7 +462,7 @@ public final class StripedObject {
      */
     public void truncate(long size) {
         checkRange(size, 0);
-        parts.await(() -> parts.truncate(size));
+        parts.call(own -> own.truncate(size));
     }
 
     /**
@@ -452,9 +472,8 @@ public final class StripedObject {
      * @throws RadosException with ENOENT if the object does not exist, or with EBUSY while it is in use
      */
     public void remove() {
-        parts.await(() -> StripedParts.under(
-                parts.lockExclusive(false),
-                lock -> parts.anyHeader().thenCompose(header -> parts.remove(header, lock))));
+        parts.call(own -> StripedParts.under(
+                own.lockExclusive(false), lock -> own.anyHeader().thenCompose(header -> own.remove(header, lock))));
     }
 
     @Override

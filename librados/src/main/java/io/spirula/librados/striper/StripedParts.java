@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -49,9 +50,13 @@ final class StripedParts {
     private final AsyncIoCtx despiteFull;
 
     StripedParts(Striper striper, Bytes name) {
+        this(striper, name, striper.io);
+    }
+
+    private StripedParts(Striper striper, Bytes name, IoCtx io) {
         this.striper = striper;
         this.name = name;
-        io = striper.io;
+        this.io = io;
         data = RadosInternals.onReactor(io);
         despiteFull = RadosInternals.onReactor(io.withFullTry());
         first = name(name, 0);
@@ -67,6 +72,21 @@ final class StripedParts {
 
     <T> T await(Supplier<CompletableFuture<T>> series) {
         return RadosInternals.await(io, series);
+    }
+
+    /** Returns the same object for the steps of a call that can be given up. */
+    StripedParts in(RadosInternals.Series<?> series) {
+        return new StripedParts(striper, name, series.io);
+    }
+
+    /** Runs a whole call, whose steps use the given view. An interrupt withdraws those that are unsent. */
+    <T> T call(Function<StripedParts, CompletableFuture<T>> steps) {
+        return call(steps, late -> {});
+    }
+
+    <T> T call(Function<StripedParts, CompletableFuture<T>> steps, Consumer<T> releaseIfLate) {
+        RadosInternals.Series<T> series = new RadosInternals.Series<>(io);
+        return series.await(() -> steps.apply(in(series)), releaseIfLate);
     }
 
     /** Reads the header, also that of an incomplete object. */

@@ -3,6 +3,7 @@ package io.spirula.librados.striper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +35,7 @@ public final class Striper {
      *     is {@linkplain IoCtx#atSnapshot(long) at a snapshot}, the striper reads that snapshot.
      */
     public static Striper of(IoCtx io) {
+        Objects.requireNonNull(io, "io");
         return new Striper(io, StripeLayout.DEFAULT, PARALLELISM);
     }
 
@@ -43,6 +45,7 @@ public final class Striper {
      * @param other the layout of the objects that it creates or uploads; other objects keep theirs
      */
     public Striper withLayout(StripeLayout other) {
+        Objects.requireNonNull(other, "other");
         return new Striper(io, other, parallelism);
     }
 

@@ -25,7 +25,14 @@ final class Upload {
     private static final long FIRST_RESERVATION_BYTES = 64 << 20;
 
     final WriteBehind blocks;
+
+    /** Its future is for the upload's size. */
+    final RadosInternals.Series<Long> series;
+
+    /** The object for the steps that {@link #abort} withdraws, and for its own steps. */
     private final StripedParts parts;
+
+    private final StripedParts forAbort;
     private final StripeLayout layout;
     private final LongConsumer progress;
     private CompletableFuture<?> step = StripedParts.nothing();
@@ -34,10 +41,18 @@ final class Upload {
     private long reported = -1;
 
     Upload(StripedParts parts, LongConsumer progress) {
-        this.parts = parts;
+        series = new RadosInternals.Series<>(parts.io);
+        this.parts = parts.in(series);
+        forAbort = parts;
         this.progress = progress;
         layout = parts.striper.layout;
-        blocks = new WriteBehind(layout, parts.striper.parallelism);
+        blocks = new WriteBehind(layout, parts.striper.parallelism, RadosInternals.uploadBuffers(parts.io));
+    }
+
+    /** Returns the error for a thread that has been interrupted between two steps. */
+    RadosException interrupted() {
+        RadosException error = RadosException.of(Errno.EINTR, "interrupted");
+        return lock == null ? error : RadosInternals.afterWrites(error);
     }
 
     /** Sends the buffered block. Completes when the next one may be sent. */
@@ -62,7 +77,7 @@ final class Upload {
         return parts.lockExclusive(true)
                 .thenCompose(taken -> {
                     lock = taken;
-                    return parts.anyHeader();
+                    return StripedParts.afterWrites(parts.anyHeader());
                 })
                 .thenCompose(next);
     }
@@ -112,12 +127,14 @@ final class Upload {
 
     /** Removes the object unless it is complete. Never fails: the caller reports the cause of the abort. */
     CompletableFuture<Void> abort() {
+        series.withdraw();
         return StripedParts.settled(step).thenCompose(v -> blocks.settle()).thenCompose(v -> {
+            blocks.discard();
             if (lock == null) {
                 return StripedParts.nothing();
             }
             CompletableFuture<Void> removal =
-                    StripedParts.under(CompletableFuture.completedFuture(lock), parts::removeIfIncomplete);
+                    StripedParts.under(CompletableFuture.completedFuture(lock), forAbort::removeIfIncomplete);
             return StripedParts.done(StripedParts.unless(Errno.ENOENT, StripedParts.unless(Errno.EINVAL, removal))
                     .handle((removed, error) -> {
                         if (error != null) {

@@ -79,6 +79,9 @@ public final class UploadStream extends OutputStream {
 
     private <T> T orAbort(Supplier<T> step) {
         try {
+            if (RadosInternals.isInterrupted()) {
+                throw upload.interrupted();
+            }
             return step.get();
         } catch (RuntimeException e) {
             failure = e;

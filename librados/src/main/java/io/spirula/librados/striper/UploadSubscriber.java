@@ -4,6 +4,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.librados.RadosInternals;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Uploads the buffers of a publisher. It requests the next buffer when it has copied the previous one. */
 final class UploadSubscriber implements Flow.Subscriber<ByteBuffer> {
-    final CompletableFuture<Long> result = new CompletableFuture<>();
+    final CompletableFuture<Long> result;
     private final Upload upload;
     private final StepSequence steps;
     private Flow.@Nullable Subscription subscription;
@@ -19,12 +20,10 @@ final class UploadSubscriber implements Flow.Subscriber<ByteBuffer> {
 
     UploadSubscriber(StripedParts parts, Upload upload) {
         this.upload = upload;
+        result = upload.series.future();
         steps = new StepSequence(RadosInternals.handlers(parts.io), this::abort);
-        Futures.whenDone(result, (size, error) -> {
-            if (error != null) {
-                onError(error); // The application may have cancelled the future, or have set a timeout on it.
-            }
-        });
+        // The application may complete the future itself, by a cancellation or a timeout.
+        Futures.whenDone(result, (size, error) -> onError(error != null ? error : new CancellationException()));
     }
 
     @Override
@@ -83,7 +82,7 @@ final class UploadSubscriber implements Flow.Subscriber<ByteBuffer> {
             return;
         }
         hasEnded = true;
-        steps.add(() -> steps.after(upload.abort(), v -> result.completeExceptionally(error)));
+        steps.add(() -> steps.after(upload.abort(), v -> upload.series.fail(error)));
         if (subscription != null) {
             subscription.cancel();
         }

@@ -1,15 +1,21 @@
 package io.spirula.librados.striper;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects consecutive bytes into blocks, and limits the number of blocks in flight. One thread at a time may use it.
  */
 final class WriteBehind {
+    /** The bytes that are copied at a time, so that they are still in the CPU cache for their checksum. */
+    static final int COPY_BYTES = 256 << 10;
+
     private static final int FIRST_BUFFER_BYTES = 16 << 10;
 
     /** The bytes from {@code offset} on. */
@@ -21,13 +27,19 @@ final class WriteBehind {
 
     private final StripeLayout layout;
     private final int parallelism;
+    private final DataBufferPool pool;
     private final ArrayDeque<CompletableFuture<Long>> inFlight = new ArrayDeque<>();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
+
+    /** The pooled buffer of which {@link #buffer} is a view. It is retained until its write has ended. */
+    private @Nullable Bytes pooled;
+
     private long start;
     private int nextBufferBytes = FIRST_BUFFER_BYTES;
     private volatile long acknowledged;
 
-    WriteBehind(StripeLayout layout, int parallelism) {
+    WriteBehind(StripeLayout layout, int parallelism, DataBufferPool pool) {
+        this.pool = pool;
         this.layout = layout;
         this.parallelism = parallelism;
     }
@@ -40,8 +52,17 @@ final class WriteBehind {
     /** Continues at another offset. The buffer must be empty. */
     void position(long offset) {
         start = offset;
-        buffer = ByteBuffer.allocate(0);
+        discard();
         nextBufferBytes = FIRST_BUFFER_BYTES;
+    }
+
+    /** Drops the buffered bytes. */
+    void discard() {
+        if (pooled != null) {
+            PooledBuffer.release(pooled);
+            pooled = null;
+        }
+        buffer = ByteBuffer.allocate(0);
     }
 
     /** Returns the end of the last block that is durable together with all earlier ones. */
@@ -59,9 +80,18 @@ final class WriteBehind {
 
     /** Returns the buffer for the next bytes. It has space unless the block is full, and grows as it is filled. */
     ByteBuffer space() {
+        if (pooled != null) {
+            PooledBuffer.filled(pooled, buffer.position());
+        }
         if (!buffer.hasRemaining() && !isFull()) {
             int bytes = Math.min(nextBufferBytes, layout.blockBytes(start));
-            buffer = ByteBuffer.allocate(bytes).put(buffer.flip());
+            pooled = isEmpty() && nextBufferBytes == StripedParts.BLOCK_BYTES ? pool.acquire(bytes) : null;
+            if (pooled != null) {
+                PooledBuffer.retain(pooled);
+            }
+            buffer = pooled != null
+                    ? PooledBuffer.view(pooled)
+                    : ByteBuffer.allocate(bytes).put(buffer.flip());
             nextBufferBytes = Math.min(4 * nextBufferBytes, StripedParts.BLOCK_BYTES);
         }
         return buffer;
@@ -70,17 +100,20 @@ final class WriteBehind {
     /** Moves bytes from {@code source} to the buffer, until the source is empty or the block is full. */
     void put(ByteBuffer source) {
         while (source.hasRemaining() && !isFull()) {
-            int length = Math.min(source.remaining(), space().remaining());
+            int length = Math.min(Math.min(source.remaining(), COPY_BYTES), space().remaining());
             buffer.put(source.slice(source.position(), length));
             source.position(source.position() + length);
         }
     }
 
-    /**
-     * Returns the buffered bytes, and begins the next block. The array is not reused, because an OSD may get it twice.
-     */
+    /** Returns the buffered bytes, and begins the next block. */
     Block take() {
-        Block block = new Block(start, Bytes.wrap(buffer.array(), 0, buffer.position()));
+        if (isEmpty()) {
+            discard();
+        }
+        Bytes whole = pooled != null ? pooled : Bytes.wrap(buffer.array());
+        Block block = new Block(start, whole.slice(0, buffer.position()));
+        pooled = null;
         start = block.end();
         buffer = ByteBuffer.allocate(0);
         return block;
@@ -91,7 +124,8 @@ final class WriteBehind {
      */
     CompletableFuture<Void> sent(Block block, CompletableFuture<Void> write) {
         long end = block.end();
-        inFlight.add(write.thenApply(v -> end));
+        inFlight.add(write.whenComplete((v, error) -> PooledBuffer.release(block.data()))
+                .thenApply(v -> end));
         return awaitAllBut(parallelism - 1);
     }
 

@@ -6,6 +6,7 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Logs;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.LogEntry;
@@ -214,8 +215,12 @@ public final class LocalMonitorClient {
         commit(outcome -> {
             inBackground--;
             if (outcome.result() < 0) {
-                LOG.atLevel(outcome.result() == -Errno.EAGAIN ? Level.INFO : Level.ERROR)
-                        .log("the monitor has refused a change of module {}: {}", module, outcome.text());
+                Logs.log(
+                        LOG,
+                        outcome.result() == -Errno.EAGAIN ? Level.INFO : Level.ERROR,
+                        "the monitor has refused a change of module {}: {}",
+                        module,
+                        outcome.text());
             }
         });
     }

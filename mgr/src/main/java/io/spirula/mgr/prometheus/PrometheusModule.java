@@ -13,6 +13,7 @@ import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.control.MgrModuleNames;
 import io.spirula.common.control.SingleTaskTimer;
+import io.spirula.common.env.Logs;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.PerfCounterSample;
 import io.spirula.common.metrics.text.Labels;
@@ -169,8 +170,12 @@ public final class PrometheusModule implements ManagerModule {
             port = opened.address().getPort();
             LOG.info("serving metrics on {}", opened.address());
         } catch (IOException e) {
-            LOG.atLevel(complaint)
-                    .log("cannot serve metrics on {}, trying again every second: {}", wanted, e.getMessage());
+            Logs.log(
+                    LOG,
+                    complaint,
+                    "cannot serve metrics on {}, trying again every second: {}",
+                    wanted,
+                    e.getMessage());
         }
     }
 

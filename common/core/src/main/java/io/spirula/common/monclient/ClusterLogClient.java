@@ -1,5 +1,6 @@
 package io.spirula.common.monclient;
 
+import io.spirula.common.env.Logs;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.LogAck;
@@ -79,8 +80,13 @@ public final class ClusterLogClient implements ClusterLog {
     }
 
     public void log(LogEntry.Level level, String text, String channel) {
-        LOG.atLevel(level == LogEntry.Level.DEBUG ? org.slf4j.event.Level.DEBUG : org.slf4j.event.Level.INFO)
-                .log("log_channel({}) log [{}] : {}", channel, level, text);
+        Logs.log(
+                LOG,
+                level == LogEntry.Level.DEBUG ? org.slf4j.event.Level.DEBUG : org.slf4j.event.Level.INFO,
+                "log_channel({}) log [{}] : {}",
+                channel,
+                level,
+                text);
         if (kept.size() == KEPT_MAX) {
             kept.removeFirst();
             lost++;

@@ -32,6 +32,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -150,7 +151,8 @@ public final class MonClient implements ClusterLogClient.MonChannel {
             return CompletableFuture.failedFuture(new MonClientException(e.errno(), String.valueOf(e.getMessage())));
         }
         String late = "no monitor session within " + PendingMonRequests.seconds(timeout) + " s with any of ";
-        return sessionWaiters.add(++lastWaiter, null, timeout, () -> late + addresses(monitors) + ": " + lastError);
+        return sessionWaiters.add(
+                ++lastWaiter, () -> null, timeout, () -> late + addresses(monitors) + ": " + lastError);
     }
 
     /**
@@ -248,13 +250,24 @@ public final class MonClient implements ClusterLogClient.MonChannel {
      * monitor. The future fails only at the deadline, with a {@link MonClientException}.
      */
     public CompletableFuture<MonCommandResult> command(List<String> json, Bytes input, Duration timeout) {
+        return command(json, input, timeout, () -> true);
+    }
+
+    /** Sends a command that its caller can withdraw: {@code maySend} is asked right before each attempt. */
+    public CompletableFuture<MonCommandResult> command(
+            List<String> json, Bytes input, Duration timeout, BooleanSupplier maySend) {
         String what = "the command " + String.join(" ", json);
-        return ask(commands, tid -> new MonCommand(tid, 0, fsid(), json, input), what, timeout);
+        return ask(commands, tid -> new MonCommand(tid, 0, fsid(), json, input), what, timeout, maySend);
     }
 
     /** Requests the newest and the oldest version of the map {@code what} ("osdmap", "monmap", …). */
     public CompletableFuture<MapVersions> versions(String what, Duration timeout) {
-        return ask(versionQuestions, tid -> new MonGetVersion(tid, what), "the version of the " + what, timeout);
+        return ask(
+                versionQuestions,
+                tid -> new MonGetVersion(tid, what),
+                "the version of the " + what,
+                timeout,
+                () -> true);
     }
 
     /**
@@ -264,18 +277,28 @@ public final class MonClient implements ClusterLogClient.MonChannel {
      * @param what a description of the request, for the error at the deadline
      */
     public CompletableFuture<Message> request(LongFunction<Message> question, String what, Duration timeout) {
-        return ask(questions, question, what, timeout);
+        return request(question, what, timeout, () -> true);
+    }
+
+    /** Sends a request that its caller can withdraw: {@code maySend} is asked right before each attempt. */
+    public CompletableFuture<Message> request(
+            LongFunction<Message> question, String what, Duration timeout, BooleanSupplier maySend) {
+        return ask(questions, question, what, timeout, maySend);
     }
 
     /** Sends a request if there is a session. Otherwise the next session sends it with the other pending requests. */
     private <T> CompletableFuture<T> ask(
-            PendingMonRequests<T> pending, LongFunction<Message> make, String what, Duration timeout) {
+            PendingMonRequests<T> pending,
+            LongFunction<Message> make,
+            String what,
+            Duration timeout,
+            BooleanSupplier maySend) {
         long tid = ++lastTid;
         Message question = make.apply(tid);
         Supplier<String> late =
                 () -> "no monitor answered within " + PendingMonRequests.seconds(timeout) + " s: " + what;
-        CompletableFuture<T> answer = pending.add(tid, question, timeout, late);
-        if (state instanceof State.Open open) {
+        CompletableFuture<T> answer = pending.add(tid, () -> maySend.getAsBoolean() ? question : null, timeout, late);
+        if (state instanceof State.Open open && maySend.getAsBoolean()) {
             open.monitor.send(question);
         }
         return answer;

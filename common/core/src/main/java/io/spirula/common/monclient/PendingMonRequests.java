@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingMonRequests<T> {
 
-    private record PendingRequest<T>(@Nullable Message message, CompletableFuture<T> answer, Reactor.Timer deadline) {}
+    private record PendingRequest<T>(
+            Supplier<@Nullable Message> message, CompletableFuture<T> answer, Reactor.Timer deadline) {}
 
     private final Reactor reactor;
     private final Map<Long, PendingRequest<T>> byTid = new LinkedHashMap<>();
@@ -30,10 +31,10 @@ final class PendingMonRequests<T> {
     /**
      * Registers a request with a timeout, and returns the future of its reply.
      *
-     * @param message the message to repeat in a new session, if there is one
+     * @param message returns the message to repeat in a new session, if there is one
      * @param late returns the text of the error at the deadline
      */
-    CompletableFuture<T> add(long tid, @Nullable Message message, Duration timeout, Supplier<String> late) {
+    CompletableFuture<T> add(long tid, Supplier<@Nullable Message> message, Duration timeout, Supplier<String> late) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Reactor.Timer deadline = reactor.schedule(timeout, () -> {
             if (byTid.remove(tid) != null) {
@@ -57,7 +58,7 @@ final class PendingMonRequests<T> {
 
     List<Message> messages() {
         return byTid.values().stream()
-                .map(PendingRequest::message)
+                .map(pending -> pending.message.get())
                 .filter(Objects::nonNull)
                 .toList();
     }

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.encoding.SortedCollections;
+import io.spirula.common.env.Logs;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -39,8 +40,12 @@ public final class ReportedDaemonConfigs {
         }
         if (config.size() > BYTES_MAX) {
             daemons.remove(daemon);
-            LOG.atLevel(level(daemon))
-                    .log("ignored the configuration that {} reports: it has more than {} bytes", daemon, BYTES_MAX);
+            Logs.log(
+                    LOG,
+                    level(daemon),
+                    "ignored the configuration that {} reports: it has more than {} bytes",
+                    daemon,
+                    BYTES_MAX);
             return;
         }
         try {
@@ -50,8 +55,7 @@ public final class ReportedDaemonConfigs {
             TreeMap<String, String> ignored = new TreeMap<>(in.map(Decoder::string, Decoder::string));
             daemons.put(daemon, new ReportedConfig(SortedCollections.copy(values), SortedCollections.copy(ignored)));
         } catch (MalformedInput e) {
-            LOG.atLevel(level(daemon))
-                    .log("cannot decode the configuration that {} reports: {}", daemon, e.getMessage());
+            Logs.log(LOG, level(daemon), "cannot decode the configuration that {} reports: {}", daemon, e.getMessage());
         }
     }
 

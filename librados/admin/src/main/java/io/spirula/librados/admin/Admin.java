@@ -32,6 +32,7 @@ public final class Admin {
      * @param rados the client, which its owner closes
      */
     public static Admin of(Rados rados) {
+        Objects.requireNonNull(rados, "rados");
         return new Admin(rados);
     }
 
@@ -79,6 +80,7 @@ public final class Admin {
      * @throws RadosException with ENOENT if the pool does not exist
      */
     public Pool pool(String name) {
+        Objects.requireNonNull(name, "name");
         return pools().stream()
                 .filter(pool -> pool.name().equals(name))
                 .findFirst()
@@ -95,8 +97,12 @@ public final class Admin {
      *     application, or with ERANGE if the OSDs would get too many PGs
      */
     public void createPool(String name, String application) {
-        run("osd pool create", Map.of("pool", name, "pool_type", "replicated"));
-        changePool("osd pool application enable", Map.of("pool", name, "app", application));
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(application, "application");
+        RadosInternals.runInSteps(() -> {
+            run("osd pool create", Map.of("pool", name, "pool_type", "replicated"));
+            changePool("osd pool application enable", Map.of("pool", name, "app", application));
+        });
     }
 
     /**
@@ -108,8 +114,13 @@ public final class Admin {
      * @throws RadosException as {@link #createPool} does, or if the profile does not exist
      */
     public void createErasureCodedPool(String name, String application, String profile) {
-        run("osd pool create", Map.of("pool", name, "pool_type", "erasure", "erasure_code_profile", profile));
-        changePool("osd pool application enable", Map.of("pool", name, "app", application));
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(application, "application");
+        Objects.requireNonNull(profile, "profile");
+        RadosInternals.runInSteps(() -> {
+            run("osd pool create", Map.of("pool", name, "pool_type", "erasure", "erasure_code_profile", profile));
+            changePool("osd pool application enable", Map.of("pool", name, "app", application));
+        });
     }
 
     /**
@@ -121,7 +132,7 @@ public final class Admin {
      * @throws RadosException with ENOENT if the pool does not exist, or with EINVAL if the setting is refused
      */
     public void setPoolOption(String pool, String option, String value) {
-        changePool("osd pool set", Map.of("pool", pool, "var", option, "val", value));
+        RadosInternals.runInSteps(() -> changePool("osd pool set", Map.of("pool", pool, "var", option, "val", value)));
     }
 
     /**
@@ -133,13 +144,15 @@ public final class Admin {
      * @throws IllegalArgumentException if a limit is negative
      */
     public void setQuota(String pool, Quota quota) {
-        if (quota.bytes() < 0 || quota.objects() < 0) {
-            throw new IllegalArgumentException("a limit is negative: " + quota);
-        }
-        run("osd pool set-quota", Map.of("pool", pool, "field", "max_bytes", "val", Long.toString(quota.bytes())));
-        changePool(
-                "osd pool set-quota",
-                Map.of("pool", pool, "field", "max_objects", "val", Long.toString(quota.objects())));
+        RadosInternals.runInSteps(() -> {
+            if (quota.bytes() < 0 || quota.objects() < 0) {
+                throw new IllegalArgumentException("a limit is negative: " + quota);
+            }
+            run("osd pool set-quota", Map.of("pool", pool, "field", "max_bytes", "val", Long.toString(quota.bytes())));
+            changePool(
+                    "osd pool set-quota",
+                    Map.of("pool", pool, "field", "max_objects", "val", Long.toString(quota.objects())));
+        });
     }
 
     /** {@return all users, including the daemons} Ceph: {@code ceph auth ls}. */
@@ -172,8 +185,10 @@ public final class Admin {
      * @throws RadosException with EINVAL if a capability is malformed, or if the user exists with another one
      */
     public User createUser(String name, Map<String, String> caps) {
-        run("auth get-or-create", Map.of("entity", name, "caps", words(caps)));
-        return user(name);
+        return RadosInternals.inSteps(() -> {
+            run("auth get-or-create", Map.of("entity", name, "caps", words(caps)));
+            return user(name);
+        });
     }
 
     /**

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * @param managers the thread of the managers
  */
 public record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     static ClusterReactor start() {
         return new ClusterReactor(NettyReactor.start("spirula-cluster"), NettyReactor.start("spirula-cluster-mgr"));

@@ -13,6 +13,7 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.internal.PlatformDependent;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.PortRange;
@@ -41,6 +42,11 @@ public final class NettyTransport implements Transport {
      */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
+    /** Half of a pool is for blocks of 4 MiB, of which an upload needs nine. */
+    private static final long UPLOAD_BYTES = 80 << 20;
+
+    private static final DataBufferPool UPLOAD_BUFFERS = DataBufferPool.of(UPLOAD_BYTES);
+
     private final NettyReactor reactor;
     private final int connectTimeoutMs;
     private final PortRange ports;
@@ -54,6 +60,11 @@ public final class NettyTransport implements Transport {
         ports = options.ports();
         // Reads are short if large data has buffers of its own, so that little of that is copied.
         buffers = new ReceiveBuffers(options.dataBuffers() == DataBufferPool.NONE ? 256 << 10 : 64 << 10);
+    }
+
+    /** Returns the pool for the uploads of all clients. It is empty if the JVM has little memory outside its heap. */
+    public static DataBufferPool uploadBuffers() {
+        return PlatformDependent.maxDirectMemory() < 2 * UPLOAD_BYTES ? DataBufferPool.NONE : UPLOAD_BUFFERS;
     }
 
     @Override
