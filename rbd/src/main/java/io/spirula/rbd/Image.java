@@ -6,6 +6,7 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.rbd.internal.Arguments;
 import io.spirula.rbd.internal.ImageDiff;
@@ -111,6 +112,7 @@ public final class Image implements AutoCloseable {
      * @throws RadosException with EINVAL, and without a change, if the data would exceed the image
      */
     public void write(long offset, ByteBuffer source) {
+        Objects.requireNonNull(source, "source");
         operations.write(Arguments.bytes(offset), source);
         source.position(source.limit());
     }
@@ -145,7 +147,8 @@ public final class Image implements AutoCloseable {
      * @throws RadosException with EINVAL if the image is larger and may not shrink
      */
     public void resize(long sizeBytes, boolean mayShrink, DoubleConsumer progress) {
-        operations.resize(Arguments.bytes(sizeBytes), mayShrink, progress);
+        Objects.requireNonNull(progress, "progress");
+        RadosInternals.runInSteps(() -> operations.resize(Arguments.bytes(sizeBytes), mayShrink, progress));
     }
 
     /** {@return the snapshots that users have taken, the oldest first} Ceph: rbd_snap_list. */
@@ -170,7 +173,7 @@ public final class Image implements AutoCloseable {
      * @throws RadosException with EEXIST if the name is in use, or EDQUOT at the image's limit of snapshots
      */
     public void createSnapshot(String name) {
-        operations.createSnapshot(Arguments.name(name));
+        RadosInternals.runInSteps(() -> operations.createSnapshot(Arguments.name(name)));
     }
 
     /**
@@ -181,7 +184,8 @@ public final class Image implements AutoCloseable {
      * @throws RadosException with ENOENT if there is no such snapshot, or EBUSY if it is protected
      */
     public void removeSnapshot(String name) {
-        operations.removeSnapshot(name);
+        Objects.requireNonNull(name, "name");
+        RadosInternals.runInSteps(() -> operations.removeSnapshot(name));
     }
 
     /**
@@ -191,7 +195,8 @@ public final class Image implements AutoCloseable {
      * @throws RadosException with ENOENT if there is no such snapshot, or EOPNOTSUPP without {@link Feature#LAYERING}
      */
     public void protectSnapshot(String name) {
-        operations.changeUnlocked(header -> new ImageSnapshots(header).protect(name));
+        Objects.requireNonNull(name, "name");
+        RadosInternals.runInSteps(() -> operations.changeUnlocked(header -> new ImageSnapshots(header).protect(name)));
     }
 
     /**
@@ -201,7 +206,9 @@ public final class Image implements AutoCloseable {
      * @throws RadosException with ENOENT if there is no such snapshot, or EBUSY if it has clones of format 1
      */
     public void unprotectSnapshot(String name) {
-        operations.changeUnlocked(header -> new ImageSnapshots(header).unprotect(name));
+        Objects.requireNonNull(name, "name");
+        RadosInternals.runInSteps(
+                () -> operations.changeUnlocked(header -> new ImageSnapshots(header).unprotect(name)));
     }
 
     /**
@@ -213,7 +220,9 @@ public final class Image implements AutoCloseable {
      * @throws RadosException.NotFound if there is no such snapshot
      */
     public void rollback(String snapshot, DoubleConsumer progress) {
-        operations.rollBack(snapshot, progress);
+        Objects.requireNonNull(snapshot, "snapshot");
+        Objects.requireNonNull(progress, "progress");
+        RadosInternals.runInSteps(() -> operations.rollBack(snapshot, progress));
     }
 
     /**
@@ -223,7 +232,8 @@ public final class Image implements AutoCloseable {
      * @param progress gets the completed fraction, from 0 to 1, on this thread; an exception leaves the image a clone
      */
     public void flatten(DoubleConsumer progress) {
-        operations.flatten(progress);
+        Objects.requireNonNull(progress, "progress");
+        RadosInternals.runInSteps(() -> operations.flatten(progress));
     }
 
     /**
@@ -235,6 +245,7 @@ public final class Image implements AutoCloseable {
      * @throws RadosException with ENOENT if a snapshot is missing by the end, or EINVAL if it is not the earlier one
      */
     public void diff(@Nullable String fromSnapshot, Consumer<Extent> visitor) {
+        Objects.requireNonNull(visitor, "visitor");
         ImageView known = view();
         ImageHeader header = known.header();
         ImageView to = ImageView.load(header, known.snapshot());
@@ -288,8 +299,10 @@ public final class Image implements AutoCloseable {
      * @param value the value
      */
     public void setMetadata(String key, String value) {
-        operations.changeUnlocked(header ->
-                header.change("metadata_set", in -> in.u32(1).string(key).string(value)));
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
+        RadosInternals.runInSteps(() -> operations.changeUnlocked(header ->
+                header.change("metadata_set", in -> in.u32(1).string(key).string(value))));
     }
 
     /**
@@ -298,7 +311,9 @@ public final class Image implements AutoCloseable {
      * @param key the key
      */
     public void removeMetadata(String key) {
-        operations.changeUnlocked(header -> header.change("metadata_remove", in -> in.string(key)));
+        Objects.requireNonNull(key, "key");
+        RadosInternals.runInSteps(
+                () -> operations.changeUnlocked(header -> header.change("metadata_remove", in -> in.string(key))));
     }
 
     /** Waits for changes in flight, and releases the exclusive lock. A second call does nothing. Ceph: rbd_close. */

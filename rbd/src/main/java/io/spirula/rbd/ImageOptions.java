@@ -7,6 +7,7 @@ import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -34,6 +35,7 @@ public record ImageOptions(Set<Feature> features, int objectSize, int stripeUnit
      * @throws IllegalArgumentException if an option is invalid
      */
     public ImageOptions {
+        Objects.requireNonNull(dataPool, "dataPool");
         Set<Feature> all = EnumSet.noneOf(Feature.class);
         for (Feature feature : features) {
             Arguments.require(SELECTABLE.contains(feature), "the feature " + feature + " cannot be selected");

@@ -24,6 +24,7 @@ import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 
@@ -100,7 +101,7 @@ public final class Rbd {
      * @throws RadosException with EEXIST if the name is in use, or EOPNOTSUPP if a pool is unsuitable
      */
     public void create(String name, long sizeBytes, ImageOptions options) {
-        creation(name, options).create(Arguments.bytes(sizeBytes), header -> {});
+        RadosInternals.runInSteps(() -> creation(name, options).create(Arguments.bytes(sizeBytes), header -> {}));
     }
 
     /**
@@ -114,10 +115,13 @@ public final class Rbd {
      * @throws RadosException with EEXIST if the name is in use, or EOPNOTSUPP if a pool is unsuitable
      */
     public void create(String name, long sizeBytes, ImageOptions options, Consumer<Image> initializer) {
-        creation(name, options).create(Arguments.bytes(sizeBytes), header -> {
-            try (Image image = new Image(OpenImage.forWriting(header))) {
-                initializer.accept(image);
-            }
+        Objects.requireNonNull(initializer, "initializer");
+        RadosInternals.runInSteps(() -> {
+            creation(name, options).create(Arguments.bytes(sizeBytes), header -> {
+                try (Image image = new Image(OpenImage.forWriting(header))) {
+                    initializer.accept(image);
+                }
+            });
         });
     }
 
@@ -131,7 +135,8 @@ public final class Rbd {
      * @throws RadosException with EEXIST if the name is in use, or EOPNOTSUPP without {@link Feature#LAYERING}
      */
     public void clone(Image snapshot, String name, ImageOptions options) {
-        creation(name, options).createClone(snapshot.view());
+        Objects.requireNonNull(snapshot, "snapshot");
+        RadosInternals.runInSteps(() -> creation(name, options).createClone(snapshot.view()));
     }
 
     private ImageCreation creation(String name, ImageOptions options) {
@@ -149,6 +154,7 @@ public final class Rbd {
      * @throws RadosException with ENOENT, or with EOPNOTSUPP and the name of a feature that this library cannot write
      */
     public Image open(String name) {
+        Objects.requireNonNull(name, "name");
         return new Image(OpenImage.forWriting(directory.find(name)));
     }
 
@@ -160,6 +166,7 @@ public final class Rbd {
      * @throws RadosException with ENOENT, or with EOPNOTSUPP and the name of a feature that this library cannot read
      */
     public Image openReadOnly(String name) {
+        Objects.requireNonNull(name, "name");
         return new Image(OpenImage.forReading(directory.find(name), HEAD));
     }
 
@@ -172,6 +179,8 @@ public final class Rbd {
      * @throws RadosException with ENOENT, or with EOPNOTSUPP and the name of a feature that this library cannot read
      */
     public Image openSnapshot(String name, String snapshot) {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(snapshot, "snapshot");
         ImageHeader header = directory.find(name);
         return new Image(
                 OpenImage.forReading(header, header.userSnapshot(snapshot).id()));
@@ -185,7 +194,8 @@ public final class Rbd {
      * @throws RadosException with ENOENT if there is no such image, or EEXIST if the new name is in use
      */
     public void rename(String from, String to) {
-        directory.rename(from, Arguments.name(to));
+        Objects.requireNonNull(from, "from");
+        RadosInternals.runInSteps(() -> directory.rename(from, Arguments.name(to)));
     }
 
     /**
@@ -207,16 +217,20 @@ public final class Rbd {
      * @throws RadosException with ENOENT, ENOTEMPTY if it has snapshots or clones, or EBUSY if it is open
      */
     public void remove(String name, DoubleConsumer progress) {
-        ImageHeader image = new ImageDirectory(pool.withFullTry()).findForRemoval(name);
-        if (pool.movesToTrashOnRemove() && RadosCalls.orNull(() -> directory.find(name)) != null) {
-            String seconds = pool.option(ClientConf.RBD_MOVE_TO_TRASH_ON_REMOVE_EXPIRE_SECONDS);
-            moveToTrash(name, Duration.ofSeconds(Long.parseLong(seconds)));
-        } else {
-            refuseIf(
-                    !removal().removeNamed(image, name, progress),
-                    Errno.EBUSY,
-                    "image '" + name + "' is being renamed, or moved to or from the trash");
-        }
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(progress, "progress");
+        RadosInternals.runInSteps(() -> {
+            ImageHeader image = new ImageDirectory(pool.withFullTry()).findForRemoval(name);
+            if (pool.movesToTrashOnRemove() && RadosCalls.orNull(() -> directory.find(name)) != null) {
+                String seconds = pool.option(ClientConf.RBD_MOVE_TO_TRASH_ON_REMOVE_EXPIRE_SECONDS);
+                moveToTrash(name, Duration.ofSeconds(Long.parseLong(seconds)));
+            } else {
+                refuseIf(
+                        !removal().removeNamed(image, name, progress),
+                        Errno.EBUSY,
+                        "image '" + name + "' is being renamed, or moved to or from the trash");
+            }
+        });
     }
 
     /**
@@ -229,10 +243,14 @@ public final class Rbd {
      * @throws RadosException with ENOENT, EMLINK if it is in a group, or EOPNOTSUPP if it is mirrored
      */
     public String moveToTrash(String name, Duration deferment) {
-        Arguments.require(
-                !deferment.isNegative() && deferment.compareTo(DEFERMENT_MAX) <= 0,
-                "the deferment must be from 0 to 50 years");
-        return new ImageDirectory(pool.withFullTry()).moveToTrash(name, deferment);
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(deferment, "deferment");
+        return RadosInternals.inSteps(() -> {
+            Arguments.require(
+                    !deferment.isNegative() && deferment.compareTo(DEFERMENT_MAX) <= 0,
+                    "the deferment must be from 0 to 50 years");
+            return new ImageDirectory(pool.withFullTry()).moveToTrash(name, deferment);
+        });
     }
 
     /** {@return the images that users have put into the trash, or have begun to remove} Ceph: rbd_trash_list. */
@@ -254,7 +272,8 @@ public final class Rbd {
      * @throws RadosException with ENOENT, EEXIST if the name is in use, or EBUSY if its removal has begun
      */
     public void restore(String id, String name) {
-        directory.restore(id, Arguments.name(name));
+        Objects.requireNonNull(id, "id");
+        RadosInternals.runInSteps(() -> directory.restore(id, Arguments.name(name)));
     }
 
     /**
@@ -265,10 +284,12 @@ public final class Rbd {
      * @throws RadosException with EPERM during the deferment, and otherwise like {@link #remove(String)}
      */
     public void removeFromTrash(String id, DoubleConsumer progress) {
-        refuseIf(
+        Objects.requireNonNull(id, "id");
+        Objects.requireNonNull(progress, "progress");
+        RadosInternals.runInSteps(() -> refuseIf(
                 !removal().removeTrashed(new ImageHeader(pool.withFullTry(), id), progress),
                 Errno.ENOENT,
-                "image id '" + id + "' in the trash");
+                "image id '" + id + "' in the trash"));
     }
 
     private ImageRemoval removal() {

@@ -8,6 +8,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
 import java.time.Duration;
@@ -151,13 +152,17 @@ public record ImageDirectory(RbdPoolNamespace pool) {
                         in -> in.string(from).string(to).string(image.id()));
             }
         } catch (RadosException e) {
-            if (!e.mayHaveWritten() && !listedId(to).equals(image.id())) {
-                unpublish(image, to);
-            }
+            RadosInternals.despiteInterrupt(() -> {
+                if (!e.mayHaveWritten() && !listedId(to).equals(image.id())) {
+                    unpublish(image, to);
+                }
+            });
             throw e;
         }
-        unpublish(image, from);
-        new ImageWatcherNotifier(image).headerChanged();
+        RadosInternals.despiteInterrupt(() -> {
+            unpublish(image, from);
+            new ImageWatcherNotifier(image).headerChanged();
+        });
     }
 
     /** Returns the entries of the trash by the ids of their images. */

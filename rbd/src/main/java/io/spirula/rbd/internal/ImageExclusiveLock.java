@@ -117,6 +117,10 @@ record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseab
      */
     @Override
     public void close() {
+        RadosInternals.despiteInterrupt(this::release);
+    }
+
+    private void release() {
         try (watch) {
             RbdPoolNamespace pool = image.pool();
             if (image.exists()) {

@@ -5,6 +5,7 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.RadosInternals;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
@@ -111,7 +112,7 @@ public record ImageOperations(OpenImage open) {
     public void changeUnlocked(Consumer<ImageHeader> change) {
         open.checkWritable();
         change.accept(open.header);
-        new ImageWatcherNotifier(open.header).headerChanged();
+        RadosInternals.despiteInterrupt(new ImageWatcherNotifier(open.header)::headerChanged);
     }
 
     private CloneDetacher detacher() {

@@ -106,7 +106,8 @@ public record ImageSnapshots(ImageHeader image) {
             }
             state = UNPROTECTED;
         } finally {
-            setProtection(id, state);
+            int reached = state;
+            RadosInternals.despiteInterrupt(() -> setProtection(id, reached));
         }
     }
 

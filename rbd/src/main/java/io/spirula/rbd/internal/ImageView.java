@@ -244,6 +244,21 @@ public record ImageView(
         return new ObjectExtent(extent.object(), extent.offset(), Math.clamp(left, 0, extent.length()));
     }
 
+    ImageView withData(IoCtx other) {
+        return new ImageView(
+                header,
+                snapshot,
+                sizeBytes,
+                layout,
+                features,
+                flags,
+                snapContext,
+                other,
+                objectPrefix,
+                parent,
+                overlapBytes);
+    }
+
     /**
      * Reads a range, as far as it lies within the image. Holes are zeros.
      *
@@ -252,10 +267,11 @@ public record ImageView(
     Bytes read(long offset, int length, Runnable ifMissing) {
         byte[] target = new byte[Math.clamp(sizeBytes - offset, 0, length)];
         try (RequestWindow reads = new RequestWindow(data, requestBytes())) {
+            ImageView own = withData(reads.io());
             layout.forEachExtent(
                     Math.min(offset, sizeBytes),
                     target.length,
-                    extent -> reads.add(() -> read(extent, () -> target, offset, ifMissing)));
+                    extent -> reads.add(() -> own.read(extent, () -> target, offset, ifMissing)));
         }
         return Bytes.wrap(target);
     }

@@ -99,7 +99,7 @@ public record ImageWatcherNotifier(ImageHeader image) {
             }
             return work.getAsLong();
         } finally {
-            image.notifyWatchers(UNQUIESCE, id);
+            RadosInternals.despiteInterrupt(() -> image.notifyWatchers(UNQUIESCE, id));
         }
     }
 

@@ -15,8 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.DoubleConsumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -50,6 +50,14 @@ final class ImageWriter {
         }
     }
 
+    /** Creates the writer for the requests of one window. */
+    private ImageWriter(ImageWriter shared, RequestWindow window) {
+        view = shared.view.withData(window.io());
+        layout = shared.layout;
+        unanswered = shared.unanswered;
+        map = shared.map;
+    }
+
     boolean hasObjectMap() {
         return map != null;
     }
@@ -66,13 +74,13 @@ final class ImageWriter {
 
     /** Writes a buffer's remaining bytes, without changing its position. */
     void write(long offset, ByteBuffer source) {
-        forEachExtent(offset, source.remaining(), extent -> {
+        forEachExtent(offset, source.remaining(), (own, extent) -> {
             byte[] data = new byte[extent.length()];
             layout.forEachPart(
                     extent,
                     (at, from, length) -> source.get(source.position() + (int) (at - offset), data, from, length));
             boolean isWhole = extent.length() == layout.objectSize();
-            return change(
+            return own.change(
                     extent.object(),
                     isWhole,
                     op -> isWhole ? op.writeFull(Bytes.wrap(data)) : op.write(extent.offset(), Bytes.wrap(data)));
@@ -81,7 +89,7 @@ final class ImageWriter {
 
     /** Replaces a range by zeros, and frees its space. */
     void discard(long offset, long length) {
-        forEachExtent(offset, length, this::discard);
+        forEachExtent(offset, length, ImageWriter::discard);
     }
 
     private CompletableFuture<Void> discard(ObjectExtent extent) {
@@ -105,16 +113,16 @@ final class ImageWriter {
     /** Removes the data beyond a smaller size. */
     void trim(long sizeBytes, DoubleConsumer progress) {
         long first = layout.file().firstObjectAt(sizeBytes);
-        forEachExtent(sizeBytes, view.sizeBytes() - sizeBytes, extent -> {
+        forEachExtent(sizeBytes, view.sizeBytes() - sizeBytes, (own, extent) -> {
             long object = extent.object();
             progress.accept((double) (object - first) / (view.objectCount() - first));
             if (extent.offset() > 0) {
-                return discard(extent);
+                return own.discard(extent);
             }
             // A later flatten would not copy this range, which the snapshots still inherit.
             return hasSnapshots() && inherits(object)
-                    ? copyUpIfAbsent(object).thenCompose(done -> remove(object))
-                    : remove(object);
+                    ? own.copyUpIfAbsent(object).thenCompose(done -> own.remove(object))
+                    : own.remove(object);
         });
     }
 
@@ -123,20 +131,21 @@ final class ImageWriter {
         // The manager runs many tasks at once, so each gets a quarter of the memory.
         long cost = (view.header().pool().isManager() ? 4L : 1L) * view.requestBytes();
         try (RequestWindow copies = new RequestWindow(view.data(), cost)) {
+            ImageWriter own = new ImageWriter(this, copies);
             LongStream.range(firstObject, endObject)
                     .filter(this::inherits)
-                    .forEach(object -> copies.add(() -> copyUpIfAbsent(object)));
+                    .forEach(object -> copies.add(() -> own.copyUpIfAbsent(object)));
         }
     }
 
     /** Gives all objects the data that they have in a snapshot of the same size. */
     void rollBack(ImageView snapshot, DoubleConsumer progress) {
         ObjectMap old = snapshot.loadObjectMap();
-        forEachExtent(0, view.sizeBytes(), extent -> {
+        forEachExtent(0, view.sizeBytes(), (own, extent) -> {
             long object = extent.object();
             progress.accept((double) object / view.objectCount());
             if (old != null && !old.mayExist(object)) {
-                return remove(object);
+                return own.remove(object);
             }
             return view.versions(object).thenCompose(versions -> {
                 int wanted = versions.at(snapshot.snapshot());
@@ -144,18 +153,20 @@ final class ImageWriter {
                     return CompletableFuture.allOf();
                 }
                 return wanted == ObjectVersions.ABSENT
-                        ? remove(object)
+                        ? own.remove(object)
                         : mark(object, ObjectMap.EXISTS)
                                 .thenCompose(
-                                        marked -> send(object, new WriteOperation().rollback(snapshot.snapshot())));
+                                        marked -> own.send(object, new WriteOperation().rollback(snapshot.snapshot())));
             });
         });
     }
 
-    private void forEachExtent(long offset, long length, Function<ObjectExtent, CompletableFuture<Void>> change) {
+    private void forEachExtent(
+            long offset, long length, BiFunction<ImageWriter, ObjectExtent, CompletableFuture<Void>> change) {
         checkRange(offset, length);
         try (RequestWindow changes = new RequestWindow(view.data(), view.requestBytes())) {
-            layout.forEachExtent(offset, length, extent -> changes.add(() -> change.apply(extent)));
+            ImageWriter own = new ImageWriter(this, changes);
+            layout.forEachExtent(offset, length, extent -> changes.add(() -> change.apply(own, extent)));
         } catch (RadosException e) {
             throw RadosInternals.afterWrites(e);
         }

@@ -288,7 +288,9 @@ public final class OpenImage implements AutoCloseable {
     /** Runs requests after the changes that have begun, and before later ones. Does not block. */
     private CompletableFuture<Void> runAlone(Supplier<CompletableFuture<Void>> requests) {
         AsyncReadWriteLock.Ticket ticket = gate.request(true);
-        return ticket.granted.thenCompose(granted -> requests.get()).whenComplete((done, error) -> ticket.close());
+        return ticket.granted
+                .thenCompose(granted -> RadosInternals.startDespiteInterrupt(requests))
+                .whenComplete((done, error) -> ticket.close());
     }
 
     /** Waits until no unanswered write can still be executed, and then announces a change of the header. */

@@ -15,17 +15,25 @@ final class RequestWindow implements AutoCloseable {
     private static final int BYTES_MAX = 32 << 20;
 
     private final IoCtx io;
+    private final RadosInternals.Series<Void> series;
     private final int capacity;
     private final ArrayDeque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
 
     /** Creates a window for requests that need up to {@code requestBytes} of memory each. */
     RequestWindow(IoCtx io, long requestBytes) {
         this.io = io;
+        series = new RadosInternals.Series<>(io);
         capacity = Math.clamp(BYTES_MAX / Math.max(1, requestBytes), 1, REQUESTS_MAX);
+    }
+
+    /** Returns the I/O context for the requests that an interrupt withdraws if they are unsent. */
+    IoCtx io() {
+        return series.io;
     }
 
     /** Starts a request when there is room for it. Throws the error of an earlier request instead, if there is one. */
     void add(Supplier<CompletableFuture<?>> request) {
+        RadosCalls.refuseIf(RadosInternals.isInterrupted(), Errno.EINTR, "interrupted");
         if (inFlight.size() == capacity) {
             RadosInternals.await(io, () -> inFlight.element());
             inFlight.remove();
@@ -37,9 +45,16 @@ final class RequestWindow implements AutoCloseable {
     @Override
     public void close() {
         CompletableFuture<Void> all = Futures.all(inFlight);
-        while (!all.isDone()) {
-            RadosCalls.ignoring(Errno.EINTR, () -> RadosInternals.awaitCleanup(io, () -> all));
+        try {
+            RadosInternals.await(io, () -> all);
+        } finally {
+            if (!all.isDone()) {
+                series.withdraw();
+            }
+            while (!all.isDone()) {
+                RadosCalls.ignoring(
+                        Errno.EINTR, () -> RadosInternals.awaitCleanup(io, () -> all.handle((done, error) -> true)));
+            }
         }
-        RadosInternals.awaitCleanup(io, () -> all);
     }
 }

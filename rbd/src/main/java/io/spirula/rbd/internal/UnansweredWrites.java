@@ -26,7 +26,7 @@ final class UnansweredWrites {
     private long count;
 
     synchronized void add(AsyncIoCtx io, Bytes object) {
-        objects.put(object, new Write(io, ++count));
+        objects.put(object, new Write(RadosInternals.outsideOfSeries(io), ++count));
     }
 
     /** Sends a write, and remembers its object if it times out. */
