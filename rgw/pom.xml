@@ -12,6 +12,9 @@
 
   <properties>
     <module.name>io.spirula.rgw</module.name>
+    <!-- The gateway of spirula-testing-s3-shaded runs on JDK 21. -->
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <dependencies>

@@ -12,6 +12,9 @@
 
   <properties>
     <module.name>io.spirula.testing</module.name>
+    <!-- The gateway of spirula-testing-s3-shaded runs on JDK 21. -->
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <javadoc.sources>testing/*</javadoc.sources>
     <!-- The other modules wait for these tests, so a second core is free. -->
     <forkCount>2</forkCount>

@@ -84,7 +84,7 @@ public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implement
         if (type == null || content == null) {
             return HttpServerResponse.error(404, "not_found", "there is no " + path);
         }
-        String tag = TAGS.computeIfAbsent(path, _ -> tag(content));
+        String tag = TAGS.computeIfAbsent(path, unused -> tag(content));
         return new HttpServerResponse(tag.equals(cached) ? 304 : 200, headers(type, tag), content);
     }
 

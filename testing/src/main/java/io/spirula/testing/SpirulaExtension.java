@@ -17,7 +17,9 @@ public final class SpirulaExtension implements ParameterResolver {
             ExtensionContext.Namespace.create(SpirulaExtension.class);
 
     /** A running cluster and its client for tests. JUnit closes it with the context that it belongs to. */
-    private record RunningCluster(InProcessCluster cluster, Rados client) implements AutoCloseable {
+    @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource.
+    private record RunningCluster(InProcessCluster cluster, Rados client)
+            implements AutoCloseable, ExtensionContext.Store.CloseableResource {
         @Override
         public void close() {
             client.close();

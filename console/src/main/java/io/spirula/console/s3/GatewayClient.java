@@ -81,7 +81,7 @@ final class GatewayClient implements AutoCloseable {
                     signed.header(name, value);
                 });
         return await(
-                client(gateway).sendAsync(signed.build(), _ -> new ResponseBody()),
+                client(gateway).sendAsync(signed.build(), unused -> new ResponseBody()),
                 SILENCE_MAX.plusSeconds(length / UPLOAD_BYTES_PER_SECOND_MIN));
     }
 
@@ -146,7 +146,7 @@ final class GatewayClient implements AutoCloseable {
 
         @Override
         public CompletionStage<InputStream> getBody() {
-            return subscription.thenApply(_ -> pipe);
+            return subscription.thenApply(unused -> pipe);
         }
 
         @Override

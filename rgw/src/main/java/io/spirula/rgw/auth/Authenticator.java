@@ -13,6 +13,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.FutureFailures;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +100,7 @@ public final class Authenticator {
                 throw SignatureMismatchErrors.of(accessKey, signature, policy);
             }
             PostPolicy allowed = PostPolicy.parse(policy);
-            allowed.check(fields, bucket, clock.now());
+            allowed.check(fields, bucket, timeOfSender(file));
             return new AuthenticatedRequest(
                     key.user(),
                     accessKey,
@@ -128,20 +129,21 @@ public final class Authenticator {
             throw S3Error.INVALID_ARGUMENT.exception("Only one auth mechanism allowed");
         }
         if (v4Query) {
-            return version4(request, SignatureV4.ofQuery(query, clock.now()));
+            return version4(request, SignatureV4.ofQuery(query, timeOfSender(request)));
         }
         if (v2Query) {
-            return version2(request, SignatureV2.ofQuery(query, clock.now()), bucket);
+            return version2(request, SignatureV2.ofQuery(query, timeOfSender(request)), bucket);
         }
         if (authorization == null) {
             String hash = request.headers().get(CONTENT_HASH, UNSIGNED);
             return CompletableFuture.completedFuture(opened(request, null, null, AuthType.ANONYMOUS, hash, null));
         }
         if (authorization.startsWith(SignatureV4.ALGORITHM + " ")) {
-            return version4(request, SignatureV4.ofHeader(authorization, request.headers(), clock.now()));
+            return version4(request, SignatureV4.ofHeader(authorization, request.headers(), timeOfSender(request)));
         }
         if (authorization.startsWith("AWS ")) {
-            return version2(request, SignatureV2.ofHeader(authorization, request.headers(), clock.now()), bucket);
+            return version2(
+                    request, SignatureV2.ofHeader(authorization, request.headers(), timeOfSender(request)), bucket);
         }
         S3Error.ACCESS_DENIED.throwIf(authorization.isBlank(), "The header Authorization is empty.");
         throw S3Error.INVALID_ARGUMENT.exception("Unsupported Authorization Type");
@@ -314,5 +316,9 @@ public final class Authenticator {
                         .with("S3ComputedContentSHA256", computed);
             }
         });
+    }
+
+    private Instant timeOfSender(Request request) {
+        return clock instanceof GatewayClock shifted ? shifted.timeOfSender(request) : clock.now();
     }
 }

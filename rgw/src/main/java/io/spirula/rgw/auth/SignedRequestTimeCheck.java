@@ -12,7 +12,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the timestamps of signed requests and checks the clock skew. */
-final class SignedRequestTimeCheck {
+public final class SignedRequestTimeCheck {
     /** The largest accepted difference between the clocks of a client and the gateway. */
     static final Duration SKEW = Duration.ofMinutes(15);
 
@@ -29,7 +29,7 @@ final class SignedRequestTimeCheck {
     private SignedRequestTimeCheck() {}
 
     /** Returns the time that a header contains, or null if it is malformed or lies before 1970. */
-    static @Nullable Instant parse(String text) {
+    public static @Nullable Instant parse(String text) {
         String trimmed = text.strip();
         try {
             Instant time = trimmed.indexOf(' ') < 0

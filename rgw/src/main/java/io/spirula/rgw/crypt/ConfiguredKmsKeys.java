@@ -6,9 +6,19 @@ import io.spirula.rgw.message.S3Error;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** Master keys from the gateway's configuration, for tests, like the backend "testing" of rgw_crypt_s3_kms_backend. */
-public record ConfiguredKmsKeys(Map<String, DataKey> keys) {
+/**
+ * Master keys from the gateway's configuration, for tests, like the backend "testing" of rgw_crypt_s3_kms_backend.
+ *
+ * @param forOtherNames the key that stands for all other names, as tests want it; null to refuse them
+ */
+public record ConfiguredKmsKeys(
+        Map<String, DataKey> keys, @Nullable DataKey forOtherNames) {
+    public ConfiguredKmsKeys(Map<String, DataKey> keys) {
+        this(keys, null);
+    }
+
     /** Parses rgw_crypt_s3_kms_encryption_keys: names and keys in base64, as {@code name=key}, with blanks between. */
     public static ConfiguredKmsKeys parse(String text) {
         Map<String, DataKey> keys = new TreeMap<>();
@@ -30,7 +40,8 @@ public record ConfiguredKmsKeys(Map<String, DataKey> keys) {
     }
 
     private DataKey find(String masterKey) {
-        return S3Error.INVALID_ARGUMENT.throwIfNull(keys.get(masterKey), "The key %s does not exist.", masterKey);
+        return S3Error.INVALID_ARGUMENT.throwIfNull(
+                keys.getOrDefault(masterKey, forOtherNames), "The key %s does not exist.", masterKey);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.spirula.rgw.daemon;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
@@ -37,7 +38,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -211,11 +211,17 @@ public final class GatewayServer implements AutoCloseable {
 
     /** Opens a gateway that does not listen yet. */
     public static CompletableFuture<GatewayServer> open(List<GatewayReactor> reactors, GatewaySettings settings) {
+        return open(reactors, settings, reactors.getFirst().reactor().clock());
+    }
+
+    /** Opens a gateway whose objects, rules and credentials have a clock of their own. */
+    public static CompletableFuture<GatewayServer> open(
+            List<GatewayReactor> reactors, GatewaySettings settings, Clock clock) {
         NettyReactor reactor = reactors.getFirst().reactor();
         GatewayStore store = reactors.getFirst().store();
         PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, settings.verifyZones());
         return GatewayStorageLayer.open(
-                        store, reactor.clock(), new SecureRandom(), settings.garbageDelay(), settings.encryption())
+                        store, clock, new SecureRandom(), settings.garbageDelay(), settings.encryption())
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))
                 .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings));
     }
@@ -235,10 +241,7 @@ public final class GatewayServer implements AutoCloseable {
             InetSocketAddress address, @Nullable TlsCertificate certificate, int s3Port, @Nullable URI s3Url)
             throws IOException {
         String secret = gateway.newAccessKey().secretKey();
-        int port = listen(
-                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
-                null,
-                router -> new ConsoleEntrance(secret, router));
+        int port = listen(new InetSocketAddress("127.0.0.1", 0), null, router -> new ConsoleEntrance(secret, router));
         URI entrance = URI.create("http://127.0.0.1:" + port);
         var settings = new ConsoleSettings(certificate != null, s3Port, s3Url, entrance, secret, options);
         console = new GatewayConsole(gateway, reactor, new SecureRandom(), settings);
@@ -250,7 +253,8 @@ public final class GatewayServer implements AutoCloseable {
         return consoleServer.address().getPort();
     }
 
-    private int listen(InetSocketAddress address, @Nullable TlsCertificate certificate, UnaryOperator<HttpHandler> wrap)
+    /** Starts to serve S3 through a handler that wraps the gateway's own. Returns the port. */
+    public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate, UnaryOperator<HttpHandler> wrap)
             throws IOException {
         List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
         routers.forEach((own, router) -> handlers.add(new HttpFrontend.ReactorHandler(own, wrap.apply(router))));

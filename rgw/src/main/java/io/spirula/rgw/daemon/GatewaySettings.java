@@ -93,21 +93,26 @@ public record GatewaySettings(
      * The defaults of a standalone gateway. Garbage is collected after a minute, because that gateway knows all
      * downloads.
      */
-    public static final GatewaySettings LOCAL = new GatewaySettings(
-            List.of("localhost"),
-            List.of(),
-            Duration.ofMinutes(1),
-            Duration.ofMinutes(1),
-            EncryptionSettings.DEFAULT,
-            Duration.ofDays(1),
-            S3ServiceOptions.DEFAULT,
-            SyncLimits.DEFAULT,
-            true,
-            AllowedNotificationEndpoints.ALL,
-            true,
-            true,
-            GatewayStorageLayer.MAX_PUT_BYTES,
-            null);
+    public static final GatewaySettings LOCAL = local(EncryptionSettings.DEFAULT);
+
+    /** Returns {@link #LOCAL} with other settings of encryption. */
+    public static GatewaySettings local(EncryptionSettings encryption) {
+        return new GatewaySettings(
+                List.of("localhost"),
+                List.of(),
+                Duration.ofMinutes(1),
+                Duration.ofMinutes(1),
+                encryption,
+                Duration.ofDays(1),
+                S3ServiceOptions.DEFAULT,
+                SyncLimits.DEFAULT,
+                true,
+                AllowedNotificationEndpoints.ALL,
+                true,
+                true,
+                GatewayStorageLayer.MAX_PUT_BYTES,
+                null);
+    }
 
     static GatewaySettings of(Config config, boolean standalone) {
         return of(config, standalone, null);

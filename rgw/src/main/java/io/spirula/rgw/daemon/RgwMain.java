@@ -278,6 +278,7 @@ public final class RgwMain {
      *
      * @param rados the cluster connection; null for a standalone gateway
      */
+    @SuppressWarnings("try") // A resource only has to stay open.
     private void serve(
             List<GatewayReactor> all,
             @Nullable Rados rados,
@@ -290,7 +291,7 @@ public final class RgwMain {
         try (OpsLogWriter opsLog = openOpsLog();
                 GatewayServer gateway = await(GatewayServer.open(all, GatewaySettings.of(config, standalone, opsLog)));
                 MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
-                AdminSocketService _ = administer(reactor, gateway, standalone)) {
+                AdminSocketService unusedSocket = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
             PrometheusScrapeHandler.MetricsCollector own = metrics(
                     MetricsEndpoint.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
@@ -331,7 +332,7 @@ public final class RgwMain {
                 }
             }
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
-            await(CompletableFuture.allOf().thenComposeAsync(_ -> gateway.flushUsage(), reactor));
+            await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor));
         }
     }
 

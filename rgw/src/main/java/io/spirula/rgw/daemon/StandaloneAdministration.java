@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 /** The service that runs commands of {@code radosgw-admin} in a standalone gateway, which locks its directory. */
 public interface StandaloneAdministration {
-    StandaloneAdministration NONE = (_, _) -> () -> {};
+    StandaloneAdministration NONE = (unused, ignored) -> () -> {};
 
     /**
      * Starts to accept commands. Returns the task that ends this.

@@ -26,7 +26,7 @@ final class WorkerThreads implements WorkerPool, AutoCloseable {
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(QUEUE),
                 Thread.ofPlatform().name("rgw-worker").daemon().factory(),
-                (task, _) -> task.run());
+                (task, unused) -> task.run());
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -42,12 +42,12 @@ final class WorkerThreads implements WorkerPool, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> run(Runnable task) {
-        return CompletableFuture.runAsync(task, threads).whenCompleteAsync((_, _) -> {}, reactor);
+        return CompletableFuture.runAsync(task, threads).whenCompleteAsync((unused, ignored) -> {}, reactor);
     }
 
     /** Computes a value on any thread. The future completes on the reactor. */
     <T> CompletableFuture<T> supply(Supplier<T> task) {
-        return CompletableFuture.supplyAsync(task, threads).whenCompleteAsync((_, _) -> {}, reactor);
+        return CompletableFuture.supplyAsync(task, threads).whenCompleteAsync((unused, ignored) -> {}, reactor);
     }
 
     @Override

@@ -168,7 +168,7 @@ final class BlobWriter {
     private <T> CompletableFuture<T> removeAndFail(GarbageEntry.PreUploadGcEntry intent, Throwable error) {
         return store.background()
                 .run(REMOVE, () -> remove(intent))
-                .thenCompose(_ -> CompletableFuture.failedFuture(error));
+                .thenCompose(unused -> CompletableFuture.failedFuture(error));
     }
 
     private CompletableFuture<WriteResult> write(long expectedLength, int inlineLimit) {

@@ -261,7 +261,7 @@ record BucketIndex(
                     ? body(key, old).thenApply(parts -> change.replace(BucketIndexEntry.body(old), parts, parts))
                     : CompletableFuture.allOf();
             return listed.thenCompose(
-                    _ -> commit(change, version, observe(ObjectChangeKind.CREATED, key, version, change)));
+                    unused -> commit(change, version, observe(ObjectChangeKind.CREATED, key, version, change)));
         });
     }
 
@@ -299,8 +299,8 @@ record BucketIndex(
                     "Another version has been written in its place.");
             BucketIndexEntry rest = old == null || row == null ? row : row.withoutNull(old, change);
             return (old == null ? CompletableFuture.allOf() : replace(key, old, change))
-                    .thenCompose(_ -> overrideTombstone(version, change))
-                    .thenCompose(_ -> {
+                    .thenCompose(unused -> overrideTombstone(version, change))
+                    .thenCompose(ignored -> {
                         change.expect(BucketIndexEntry.older(version.order()), null)
                                 .addAll(own);
                         Bytes entry = BucketIndexEntry.withVersion(rest, version, change)
@@ -533,12 +533,12 @@ record BucketIndex(
                 garbageDelay,
                 observer,
                 journals,
-                () -> other.get().thenCompose(_ -> guard.get()));
+                () -> other.get().thenCompose(unused -> guard.get()));
     }
 
     /** Commits a change like {@link Table#commit}, unless the guard fails. */
     CompletableFuture<Boolean> commit(RowCompareAndSet change) {
-        return guard.get().thenCompose(_ -> table.commit(change));
+        return guard.get().thenCompose(unused -> table.commit(change));
     }
 
     private <T> CompletableFuture<AttemptOutcome<T>> commit(RowCompareAndSet change, T result, Runnable committed) {

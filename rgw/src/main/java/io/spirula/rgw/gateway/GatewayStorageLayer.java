@@ -94,6 +94,8 @@ public final class GatewayStorageLayer {
     private final Map<String, String> global;
     private volatile int reactors;
 
+    private volatile String region = REGION;
+
     /** The instance on the gateway's main reactor, which may be this one. */
     private final GatewayStorageLayer main;
 
@@ -128,7 +130,7 @@ public final class GatewayStorageLayer {
         this.root = new CachedTable(store.table(ROOT), store.notices(), clock, BucketRegistry::isOnlyListed);
         this.replication = root::commit;
         Table routed = new WriteForwardingTable(
-                root, change -> replication.commit(change).whenComplete((_, _) -> root.evict(change)));
+                root, change -> replication.commit(change).whenComplete((unused, ignored) -> root.evict(change)));
         this.users = new UserRegistry(routed);
         this.buckets = new BucketRegistry(store, routed, root, names, bucket -> replication.checkEmpty(bucket));
         this.settings = new NamedDocumentStore(routed);
@@ -408,7 +410,17 @@ public final class GatewayStorageLayer {
 
     /** Returns the zone group that holds a bucket's objects. */
     public MultisiteCallbacks.BucketLocation location(Bucket bucket) {
-        return replication.location(bucket);
+        MultisiteCallbacks.BucketLocation found = replication.location(bucket);
+        return found.region().equals(REGION) ? new MultisiteCallbacks.BucketLocation(region, found.elsewhere()) : found;
+    }
+
+    /** Returns the region that buckets report in place of {@link #REGION}. */
+    public String region() {
+        return region;
+    }
+
+    public void nameRegion(String name) {
+        region = name;
     }
 
     public GatewayStore store() {

@@ -308,7 +308,7 @@ public final class MultipartUploads {
                 // Another completion removes the parts and replaces the version, which must not look like a bad
                 // request.
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof S3Exception
-                        ? find(key, upload.id()).thenCompose(_ -> CompletableFuture.failedFuture(error))
+                        ? find(key, upload.id()).thenCompose(unused -> CompletableFuture.failedFuture(error))
                         : CompletableFuture.failedFuture(error))
                 .thenCompose(outcome -> unlessEnded(key, upload, outcome)));
         // The object exists, so the request succeeds even if late parts are left to the garbage collector.

@@ -73,7 +73,7 @@ public final class ConnectionAdmission {
         Channel evicted = channel.remoteAddress() instanceof InetSocketAddress peer
                 ? shares.admit(channel, peer.getAddress())
                 : channel;
-        channel.closeFuture().addListener(_ -> {
+        channel.closeFuture().addListener(unused -> {
             shares.remove(channel);
             open.decrementAndGet();
         });
@@ -112,7 +112,7 @@ public final class ConnectionAdmission {
         connection.evict();
         Future<?> deadline =
                 channel.eventLoop().schedule(() -> NettyChannels.close(channel), GRACE.toNanos(), TimeUnit.NANOSECONDS);
-        channel.closeFuture().addListener(_ -> {
+        channel.closeFuture().addListener(unused -> {
             deadline.cancel(false);
             permits.release();
         });

@@ -59,8 +59,8 @@ final class ConnectionDistributor extends ChannelInboundHandlerAdapter {
         channel.pipeline().addLast(target.initializer);
         addPending(context, 1);
         // Netty closes a connection that it cannot register.
-        target.loop.register(channel).addListener(_ -> context.executor().execute(() -> addPending(context, -1)));
-        channel.closeFuture().addListener(_ -> target.open.decrementAndGet());
+        target.loop.register(channel).addListener(unused -> context.executor().execute(() -> addPending(context, -1)));
+        channel.closeFuture().addListener(ignored -> target.open.decrementAndGet());
     }
 
     private void addPending(ChannelHandlerContext context, int count) {

@@ -139,7 +139,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (expectsContinue) {
                 expectsContinue = false;
                 // If this write fails, the connection ends, which fails the body.
-                var _ = context.writeAndFlush(new DefaultFullHttpResponse(
+                var unusedFuture = context.writeAndFlush(new DefaultFullHttpResponse(
                         HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
             }
             CompletableFuture<Bytes> result = new CompletableFuture<>();
@@ -432,7 +432,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     context.executor().schedule(() -> NettyChannels.close(context), LINGER_SECONDS, TimeUnit.SECONDS);
             Futures.whenDone(rest, (x, error) -> timeout.cancel(false));
             if (!keep && !secure && context.channel() instanceof DuplexChannel socket) {
-                var _ = socket.shutdownOutput(); // The timeout closes the connection in any case.
+                var unusedFuture = socket.shutdownOutput(); // The timeout closes the connection in any case.
             }
         }
         Futures.whenDone(rest, (x, error) -> {

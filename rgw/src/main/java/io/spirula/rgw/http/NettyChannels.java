@@ -8,6 +8,6 @@ final class NettyChannels {
 
     /** Closes a connection. The socket is released even if this fails. */
     static void close(ChannelOutboundInvoker connection) {
-        var _ = connection.close(); // Nothing is left to do after a failure.
+        var unusedFuture = connection.close(); // Nothing is left to do after a failure.
     }
 }

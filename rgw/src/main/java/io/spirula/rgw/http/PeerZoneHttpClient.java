@@ -12,7 +12,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -54,7 +53,7 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
 
         /** Closes the connections when the requests in flight have ended. */
         void close() {
-            var _ = client.thenAccept(HttpClient::shutdown);
+            var unusedFuture = client.thenAccept(HttpClient::shutdown);
         }
     }
 
@@ -79,7 +78,7 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
     @Override
     public CompletableFuture<Reply> post(String endpoint, String authorization, Bytes body, Duration timeout) {
         return CompletableFuture.completedFuture(endpoint)
-                .thenComposeAsync(_ -> send(endpoint, request(endpoint, authorization, body), timeout), reactor);
+                .thenComposeAsync(unused -> send(endpoint, request(endpoint, authorization, body), timeout), reactor);
     }
 
     private static HttpRequest request(String endpoint, String authorization, Bytes body) {
@@ -93,16 +92,16 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(new IOException("the gateway is closed"));
         }
-        ConnectionPool pool = pools.computeIfAbsent(endpoint, _ -> new ConnectionPool());
+        ConnectionPool pool = pools.computeIfAbsent(endpoint, unused -> new ConnectionPool());
         return pool.client.isDone()
                 ? exchange(endpoint, pool, request, timeout)
-                : pool.client.thenComposeAsync(_ -> send(endpoint, request, timeout), reactor);
+                : pool.client.thenComposeAsync(ignored -> send(endpoint, request, timeout), reactor);
     }
 
     private CompletableFuture<Reply> exchange(
             String endpoint, ConnectionPool pool, HttpRequest request, Duration timeout) {
         CompletableFuture<HttpResponse<byte[]>> sent =
-                pool.client.join().sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BYTES));
+                pool.client.join().sendAsync(request, head -> new LimitedBodySubscriber(MAX_BYTES));
         // The timeout of HttpRequest would not cover the body of the response.
         Reactor.Timer deadline = reactor.schedule(timeout, () -> {
             sent.cancel(true);

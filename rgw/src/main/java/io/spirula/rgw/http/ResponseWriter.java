@@ -20,6 +20,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
+import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -66,6 +67,9 @@ final class ResponseWriter {
 
     /** Sends a response. The future fails if the connection or the body's source does; then the connection must end. */
     CompletableFuture<Void> send(Response response, boolean keep) {
+        if (response.status() == Response.NO_ANSWER) {
+            return CompletableFuture.failedFuture(new ClosedChannelException());
+        }
         boolean empty = head || response.length() == 0 || response.status() == 204 || response.status() == 304;
         HttpResponseStatus status = HttpResponseStatus.valueOf(response.status());
         HttpResponse first = empty
@@ -89,7 +93,7 @@ final class ResponseWriter {
             response.body().close();
             return done(write(first));
         }
-        var _ = context.write(first); // If this write fails, so do those of the body.
+        var unusedFuture = context.write(first); // If this write fails, so do those of the body.
 
         return body(response);
     }

@@ -18,18 +18,25 @@ import javax.net.ssl.X509KeyManager;
 
 /** A server's certificate chain with its private key. */
 public final class TlsCertificate {
-    private final File chain;
-    private final File key;
-    private volatile SslContext context;
+    private interface PemSource {
+        ServerCertificate read() throws IOException;
+    }
 
-    /** The contents of the files from which {@link #context} was made. */
+    private final PemSource source;
+    private final String description;
+    private volatile SslContext context;
     private ServerCertificate served;
 
-    private TlsCertificate(File chain, File key) throws IOException {
-        this.chain = chain;
-        this.key = key;
-        served = new ServerCertificate(text(chain), text(key));
+    private TlsCertificate(PemSource source, String description) throws IOException {
+        this.source = source;
+        this.description = description;
+        served = source.read();
         context = contextOf(served);
+    }
+
+    /** Returns a certificate that never changes. */
+    public static TlsCertificate of(ServerCertificate pem) throws IOException {
+        return new TlsCertificate(() -> pem, "in memory");
     }
 
     /**
@@ -38,7 +45,9 @@ public final class TlsCertificate {
      * @throws IOException with a one-line message if they cannot be read or used
      */
     public static TlsCertificate read(File chain, File key) throws IOException {
-        return new TlsCertificate(chain, key);
+        return new TlsCertificate(
+                () -> new ServerCertificate(text(chain), text(key)),
+                chain + (key.equals(chain) ? " without ssl_private_key" : " with the key " + key));
     }
 
     /**
@@ -47,7 +56,7 @@ public final class TlsCertificate {
      * @throws IOException if they cannot be read or used; the old certificate then stays
      */
     public synchronized boolean reload() throws IOException {
-        ServerCertificate pem = new ServerCertificate(text(chain), text(key));
+        ServerCertificate pem = source.read();
         if (pem.equals(served)) {
             return false;
         }
@@ -61,11 +70,7 @@ public final class TlsCertificate {
             KeyManagerFactory keys = pem.keyManagers();
             return SslContextBuilder.forServer(keys).sslProvider(provider(keys)).build();
         } catch (IOException e) {
-            throw new IOException(
-                    "cannot use the certificate " + chain
-                            + (key.equals(chain) ? " without ssl_private_key" : " with the key " + key) + ": "
-                            + e.getMessage(),
-                    e);
+            throw new IOException("cannot use the certificate " + description + ": " + e.getMessage(), e);
         }
     }
 

@@ -96,7 +96,7 @@ public final class WebhookClient {
                 status.completeExceptionally(e);
             }
         });
-        return status.whenCompleteAsync((_, _) -> deadline.cancel(), reactor);
+        return status.whenCompleteAsync((unused, ignored) -> deadline.cancel(), reactor);
     }
 
     private InetAddress resolve(String host) throws IOException {
@@ -156,8 +156,8 @@ public final class WebhookClient {
                 })
                 .connect(address)
                 .addListener(exchange::checkStep);
-        var _ = exchange.status.whenComplete((_, _) -> {
-            var _ = attempt.channel().close();
+        var unusedFuture = exchange.status.whenComplete((unused, ignored) -> {
+            var unusedClosing = attempt.channel().close();
         });
     }
 

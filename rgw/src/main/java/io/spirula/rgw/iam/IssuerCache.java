@@ -47,9 +47,9 @@ public final class IssuerCache {
             }
             return ofOperator;
         }
-        OidcTransport transport =
-                transports.computeIfAbsent(owner, _ -> settings.toRegistered().get());
+        OidcTransport transport = transports.computeIfAbsent(
+                owner, unused -> settings.toRegistered().get());
         return registered.computeIfAbsent(
-                List.of(owner, url, thumbprints), _ -> new OidcIssuer(url, thumbprints, transport, clock));
+                List.of(owner, url, thumbprints), ignored -> new OidcIssuer(url, thumbprints, transport, clock));
     }
 }

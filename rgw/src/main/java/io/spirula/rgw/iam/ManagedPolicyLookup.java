@@ -70,6 +70,6 @@ public record ManagedPolicyLookup(IamEntityRegistry<CustomerPolicy> stored) {
                                     "The sender's managed policies have more than " + MAX_CHARS
                                             + " characters together.");
                         }))
-                .thenApply(_ -> documents);
+                .thenApply(unused -> documents);
     }
 }

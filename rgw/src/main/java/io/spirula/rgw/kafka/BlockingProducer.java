@@ -95,9 +95,9 @@ final class BlockingProducer {
 
     /** Queues a record after the earlier ones of its partition. Completes {@code delivered} on any thread. */
     void send(String topic, Bytes key, Bytes value, CompletableFuture<Void> delivered) {
-        var _ = producer.send(
+        var unusedFuture = producer.send(
                 new ProducerRecord<>(topic, key.toArray(), value.toArray()),
-                (_, error) -> FutureFailures.settle(delivered, null, error));
+                (unused, error) -> FutureFailures.settle(delivered, null, error));
     }
 
     /** Closes the connections immediately. Records in flight fail. */

@@ -70,7 +70,7 @@ public final class KafkaSender {
         OpenProducer producer = producers.get(endpoint);
         if (producer == null) {
             if (!evictIfFull(other -> other.owner.equals(topic.owner()), MAX_PRODUCERS_PER_OWNER)
-                    || !evictIfFull(_ -> true, MAX_PRODUCERS)) {
+                    || !evictIfFull(unused -> true, MAX_PRODUCERS)) {
                 return CompletableFuture.failedFuture(new IOException("too many Kafka endpoints are in use"));
             }
             producer = new OpenProducer(endpoint, topic.owner());
@@ -149,7 +149,7 @@ public final class KafkaSender {
                     () -> delivered.completeExceptionally(new IOException("no answer in time")));
             CompletableFuture<?> call = lastCalls
                     .getOrDefault(topic, CompletableFuture.completedFuture(null))
-                    .thenCompose(_ -> producer)
+                    .thenCompose(unused -> producer)
                     .thenAcceptAsync(
                             ready -> {
                                 if (!delivered.isDone()) {
@@ -157,10 +157,10 @@ public final class KafkaSender {
                                 }
                             },
                             threads)
-                    .handle((_, error) -> error != null && delivered.completeExceptionally(error));
+                    .handle((ignored, error) -> error != null && delivered.completeExceptionally(error));
             lastCalls.put(topic, call);
             return delivered.handleAsync(
-                    (_, error) -> {
+                    (done, error) -> {
                         deadline.cancel();
                         ended(error == null);
                         if (error != null) {
@@ -187,12 +187,13 @@ public final class KafkaSender {
             idleTimer.cancel();
             producers.remove(endpoint, this);
             // A method reference would load Kafka's classes here, even if the library is missing.
-            var _ = producer.thenAcceptAsync(ready -> ready.close(), threads).exceptionally(error -> {
-                if (!producer.isCompletedExceptionally()) {
-                    LOG.warn("cannot close the producer for {}: {}", endpoint, FutureFailures.text(error));
-                }
-                return null;
-            });
+            var unusedFuture = producer.thenAcceptAsync(ready -> ready.close(), threads)
+                    .exceptionally(error -> {
+                        if (!producer.isCompletedExceptionally()) {
+                            LOG.warn("cannot close the producer for {}: {}", endpoint, FutureFailures.text(error));
+                        }
+                        return null;
+                    });
         }
     }
 }

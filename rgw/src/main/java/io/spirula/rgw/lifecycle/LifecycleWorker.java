@@ -51,11 +51,11 @@ public record LifecycleWorker(GatewayStorageLayer gateway, Duration day) {
     /** Applies a bucket's lifecycle rules. After a failure, the worker does the other buckets before it fails, too. */
     private CompletableFuture<Boolean> attempt(Bucket bucket, boolean now) {
         CompletableFuture<Boolean> pass = FutureFailures.attempt(
-                        () -> process(bucket, now).thenApply(_ -> true))
+                        () -> process(bucket, now).thenApply(unused -> true))
                 .exceptionally(BucketRegistry.ifRemoved(false));
         return gateway.background()
                 .run("apply the lifecycle of bucket " + bucket.name(), () -> pass)
-                .thenCompose(_ -> pass)
+                .thenCompose(ignored -> pass)
                 .exceptionally(error -> {
                     throw new StoreException("bucket " + bucket.name() + ": " + BackgroundTasks.reason(error));
                 });

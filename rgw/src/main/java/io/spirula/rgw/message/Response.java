@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param length the body's length in bytes; -1 if it is not known, which sends the body in chunks
  */
 public record Response(int status, Headers headers, ByteSource body, long length) {
+    /** The status of a response that is never sent: the connection is closed instead. */
+    public static final int NO_ANSWER = 0;
+
     /** Returns a response without a body. */
     public static Response of(int status) {
         return new Response(status, new Headers(), ByteSource.EMPTY, 0);

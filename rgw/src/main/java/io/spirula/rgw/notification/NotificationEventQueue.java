@@ -363,13 +363,13 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
             lastStarts.remove(arn, started);
             started.complete(null);
         };
-        return (earlier == null ? topic : earlier.thenCompose(_ -> topic))
+        return (earlier == null ? topic : earlier.thenCompose(unused -> topic))
                 .thenCompose(read -> {
                     CompletableFuture<Void> ended = step.apply(read);
                     releaseNext.run();
                     return ended;
                 })
-                .whenComplete((_, _) -> releaseNext.run()); // The topic's lookup or the step may have thrown.
+                .whenComplete((ignored, done) -> releaseNext.run()); // The topic's lookup or the step may have thrown.
     }
 
     private static Duration timeToLive(Topic topic) {

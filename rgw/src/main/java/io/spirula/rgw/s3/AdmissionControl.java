@@ -94,7 +94,7 @@ final class AdmissionControl {
         ByteSource receive(ByteSource body) {
             return body.through(piece -> {
                 transfer.waitsForClient(true);
-                return share.lane.resume(piece.whenComplete((_, _) -> transfer.waitsForClient(false)));
+                return share.lane.resume(piece.whenComplete((unused, ignored) -> transfer.waitsForClient(false)));
             });
         }
 
@@ -103,7 +103,7 @@ final class AdmissionControl {
             if (!isDownload || isShort(response)) {
                 return CompletableFuture.completedFuture(response);
             }
-            return transfer.start(response.length()).thenApply(_ -> response).whenComplete((_, error) -> {
+            return transfer.start(response.length()).thenApply(done -> response).whenComplete((ended, error) -> {
                 if (error != null) {
                     response.body().close();
                 }
@@ -226,13 +226,13 @@ final class AdmissionControl {
         Supplier<CompletableFuture<Response>> execute =
                 () -> share.lane.run(() -> work.apply(ticket).thenApply(ticket::count));
         CompletableFuture<Response> answer = !isDocument && isLongUpload(sender)
-                ? transfer.start(sender.length()).thenCompose(_ -> execute.get())
+                ? transfer.start(sender.length()).thenCompose(unused -> execute.get())
                 : execute.get();
         return answer.exceptionallyCompose(error -> {
                     transfer.end();
                     return delay(share, error);
                 })
-                .whenComplete((_, error) -> {
+                .whenComplete((ignored, error) -> {
                     if (error != null) {
                         ticket.release();
                     }

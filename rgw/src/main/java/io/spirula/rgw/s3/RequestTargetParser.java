@@ -56,7 +56,7 @@ public record RequestTargetParser(List<String> domains, List<String> websites) {
      *
      * @param sendersTenant the tenant of a bucket's name without a colon, see {@link RequestTarget#of}
      */
-    RequestTarget target(Request request, String sendersTenant) {
+    public RequestTarget target(Request request, String sendersTenant) {
         String bucket = bucketOfHost(request);
         String path = request.path().startsWith("/") ? request.path().substring(1) : request.path();
         String key = path;

@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.env.Futures;
+import io.spirula.common.types.IpNetwork;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -13,7 +14,6 @@ import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.ratelimit.RateLimiter;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.usage.UsageCounts;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -93,12 +93,13 @@ final class RequestUsageMeter {
         if (address.indexOf(':') < 0) {
             return address;
         }
-        try {
-            byte[] bytes = InetAddress.ofLiteral(address.split("%", 2)[0]).getAddress();
-            return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, Long.BYTES));
-        } catch (IllegalArgumentException e) {
+        IpNetwork parsed =
+                IpNetwork.parse(address.split("%", 2)[0].replace("[", "").replace("]", "") + "/0");
+        if (parsed == null) {
             return address; // A proxy has sent another form.
         }
+        byte[] bytes = parsed.base().getAddress();
+        return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, Long.BYTES));
     }
 
     /** Charges a request to the rate limits of its user and bucket. Fails with SlowDown if either limit is exceeded. */

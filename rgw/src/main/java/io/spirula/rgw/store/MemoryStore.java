@@ -49,7 +49,7 @@ public final class MemoryStore implements GatewayStore {
     public MemoryStore copy() {
         MemoryStore copy = new MemoryStore();
         tables.forEach((name, table) -> {
-            TableData same = copy.tables.computeIfAbsent(name, _ -> new TableData());
+            TableData same = copy.tables.computeIfAbsent(name, unused -> new TableData());
             same.entries.putAll(table.entries);
             same.counters.putAll(table.counters);
             same.sealed = table.sealed;
@@ -60,7 +60,7 @@ public final class MemoryStore implements GatewayStore {
 
     @Override
     public CompletableFuture<Void> createTable(String name) {
-        tables.computeIfAbsent(StoreNameValidator.check(name), _ -> new TableData());
+        tables.computeIfAbsent(StoreNameValidator.check(name), unused -> new TableData());
         return CompletableFuture.allOf();
     }
 
@@ -80,7 +80,7 @@ public final class MemoryStore implements GatewayStore {
 
     @Override
     public BlobStore blobs(String place) {
-        return new MemoryBlobs(places.computeIfAbsent(StoreNameValidator.check(place), _ -> new HashMap<>()));
+        return new MemoryBlobs(places.computeIfAbsent(StoreNameValidator.check(place), unused -> new HashMap<>()));
     }
 
     @Override
@@ -97,7 +97,7 @@ public final class MemoryStore implements GatewayStore {
         public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
             return contents().thenApply(table -> {
                 Map<CellAddress, Bytes> found = new HashMap<>();
-                cells.forEach(cell -> found.computeIfAbsent(cell, _ -> table.entries.get(key(row, cell))));
+                cells.forEach(cell -> found.computeIfAbsent(cell, unused -> table.entries.get(key(row, cell))));
                 return found;
             });
         }

@@ -110,7 +110,7 @@ public final class BackgroundTasks {
         if (!reason.equals(failing.get(task))) {
             Consumer<String> log = line -> {
                 failing.put(task, reason);
-                LOG.atWarn().setCause(bug).log(line);
+                LOG.warn(line, bug);
             };
             limit.log(task, log, () -> "cannot " + task + ": " + reason);
         }

@@ -12,6 +12,6 @@ public final class BufferRetention {
     /** Starts a step, and retains {@code data} until the step has succeeded or failed. */
     public static <T> CompletableFuture<T> during(Bytes data, Supplier<CompletableFuture<T>> step) {
         PooledBuffer.retain(data);
-        return FutureFailures.attempt(step).whenComplete((_, _) -> PooledBuffer.release(data));
+        return FutureFailures.attempt(step).whenComplete((unused, ignored) -> PooledBuffer.release(data));
     }
 }

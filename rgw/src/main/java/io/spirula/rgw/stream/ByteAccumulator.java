@@ -3,7 +3,8 @@ package io.spirula.rgw.stream;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.PooledBuffer;
-import java.lang.foreign.MemorySegment;
+import java.lang.reflect.Method;
+import java.nio.Buffer;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
@@ -13,6 +14,8 @@ import java.util.function.IntConsumer;
  * of chunks.
  */
 public final class ByteAccumulator {
+    private static final Method SEGMENT_OF = segmentOf();
+
     private Bytes buffer;
     private int size;
 
@@ -82,9 +85,22 @@ public final class ByteAccumulator {
     }
 
     private boolean isInSpace(Bytes piece) {
-        MemorySegment bytes = MemorySegment.ofBuffer(PooledBuffer.view(piece));
-        MemorySegment space = MemorySegment.ofBuffer(space());
-        return bytes.equals(space) && bytes.byteSize() <= space.byteSize(); // Segments are equal if their starts are.
+        ByteBuffer space = space();
+        try { // Memory segments are equal if their starts are.
+            return piece.size() <= space.remaining()
+                    && SEGMENT_OF.invoke(null, PooledBuffer.view(piece)).equals(SEGMENT_OF.invoke(null, space));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Finds a method of which JDK 21 has only a preview, so that the compiler refuses to call it. */
+    private static Method segmentOf() {
+        try {
+            return Class.forName("java.lang.foreign.MemorySegment").getMethod("ofBuffer", Buffer.class);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Returns the bytes so far, without a copy. Once a pooled buffer has been read, no more bytes may be added. */

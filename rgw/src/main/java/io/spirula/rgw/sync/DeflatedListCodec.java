@@ -34,7 +34,8 @@ final class DeflatedListCodec {
     private static <T> Bytes deflate(List<T> all, Codec<T> element, Function<T, Object> owner) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         byte[] buffer = new byte[BUFFER_BYTES];
-        try (Deflater deflater = new Deflater(Deflater.BEST_SPEED)) {
+        Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+        try {
             Encoder run = new Encoder().u32(all.size());
             for (int i = 0; i < all.size(); i++) {
                 if (i > 0 && !owner.apply(all.get(i)).equals(owner.apply(all.get(i - 1)))) {
@@ -51,6 +52,8 @@ final class DeflatedListCodec {
             while (!deflater.finished()) {
                 out.write(buffer, 0, deflater.deflate(buffer));
             }
+        } finally {
+            deflater.end();
         }
         return Bytes.wrap(out.toByteArray());
     }

@@ -79,7 +79,7 @@ final class ManagedPolicyActions {
         Map<String, Integer> counts = new HashMap<>();
         return PolicyHolder.each(
                         request, holder -> holder.attached().forEach(arn -> counts.merge(arn, 1, Integer::sum)))
-                .thenApply(_ -> policy -> counts.getOrDefault(policy.arn().toString(), 0));
+                .thenApply(unused -> policy -> counts.getOrDefault(policy.arn().toString(), 0));
     }
 
     private static BiConsumer<XmlWriter, CustomerPolicy> writer(ToIntFunction<CustomerPolicy> attachments) {
@@ -124,7 +124,7 @@ final class ManagedPolicyActions {
                     S3Error.LIMIT_EXCEEDED.throwIf(all.size() >= MAX_OWNED);
                     return request.policies().create(policy);
                 })
-                .thenApply(created -> request.answer("Policy", created, writer(_ -> 0)));
+                .thenApply(created -> request.answer("Policy", created, writer(unused -> 0)));
     }
 
     private static CompletableFuture<Response> get(IamRequest request) {
@@ -169,7 +169,7 @@ final class ManagedPolicyActions {
                             policy.versions().size() > 1, "The policy still has other versions than the default one.");
                     return request.policies().remove(policy);
                 }))
-                .thenApply(_ -> request.done());
+                .thenApply(unused -> request.done());
     }
 
     private static CompletableFuture<Response> createVersion(IamRequest request) {
@@ -209,7 +209,7 @@ final class ManagedPolicyActions {
         return findOwn(request, action)
                 .thenCompose(policy -> request.policies()
                         .update(policy.id(), before -> edit.apply(before, request.required("VersionId"))))
-                .thenApply(_ -> request.done());
+                .thenApply(unused -> request.done());
     }
 
     private static CompletableFuture<Response> listEntities(IamRequest request) {
@@ -233,7 +233,7 @@ final class ManagedPolicyActions {
                         page.pollLastEntry();
                     }
                 }))
-                .thenApply(_ -> request.answer(xml -> {
+                .thenApply(unused -> request.answer(xml -> {
                     xml.text("IsTruncated", page.size() > max);
                     if (page.size() > max) {
                         page.pollLastEntry();

@@ -151,7 +151,7 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
                             }
                             return holder.update
                                     .apply(policies -> policies.withManaged(arn, true))
-                                    .thenApply(_ -> request.done());
+                                    .thenApply(unused -> request.done());
                         }));
     }
 

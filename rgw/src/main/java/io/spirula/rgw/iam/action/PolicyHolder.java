@@ -25,7 +25,7 @@ record PolicyHolder(String kind, String id, String path, String name, Set<String
     /** Visits all users, groups and roles of the sender's account or tenant, of which few are in memory at a time. */
     static CompletableFuture<?> each(IamRequest request, Consumer<PolicyHolder> visitor) {
         return eachUser(request, visitor)
-                .thenCompose(_ -> request.groups().list(request.owner(), group -> {
+                .thenCompose(unused -> request.groups().list(request.owner(), group -> {
                     visitor.accept(new PolicyHolder(
                             "Group",
                             group.id(),
@@ -34,7 +34,7 @@ record PolicyHolder(String kind, String id, String path, String name, Set<String
                             group.policies().attached()));
                     return group.id();
                 }))
-                .thenCompose(_ -> request.roles().list(request.owner(), role -> {
+                .thenCompose(ignored -> request.roles().list(request.owner(), role -> {
                     visitor.accept(new PolicyHolder(
                             "Role",
                             role.id(),

@@ -179,7 +179,7 @@ final class StsActions {
                                 .find(owner, arn)
                                 .thenAccept(found ->
                                         S3Error.VALIDATION_ERROR.throwIfNull(found, "There is no policy %s", arn)))
-                .thenApply(_ -> policies);
+                .thenApply(unused -> policies);
     }
 
     private static CompletableFuture<Response> sessionToken(IamRequest request) {

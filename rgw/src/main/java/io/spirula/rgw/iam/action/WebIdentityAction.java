@@ -74,7 +74,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
 
     private CompletableFuture<OidcClaims> verify(OidcIssuer issuer, IdentityToken token, List<String> clientIds) {
         CompletableFuture<OidcClaims> claims = issuer.verify(token, clientIds);
-        return claims.isDone() ? claims : claims.whenCompleteAsync((_, _) -> {}, reactor);
+        return claims.isDone() ? claims : claims.whenCompleteAsync((unused, ignored) -> {}, reactor);
     }
 
     private CompletableFuture<Response> assumeClaimedPolicies(IamRequest request, IdentityToken token) {
@@ -203,7 +203,7 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
                 .find(id)
                 .thenCompose(found ->
                         found == null ? request.users().replace(null, draft) : CompletableFuture.completedFuture(false))
-                .thenCompose(_ -> request.users().find(id)) // A concurrent login may have created it.
+                .thenCompose(unused -> request.users().find(id)) // A concurrent login may have created it.
                 .thenApply(found -> {
                     User user = S3Error.OPERATION_ABORTED.throwIfNull(found);
                     S3Error.ACCESS_DENIED.throwUnless(

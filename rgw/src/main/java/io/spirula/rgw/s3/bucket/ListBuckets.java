@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,7 +47,7 @@ public final class ListBuckets implements S3Operation {
         CompletableFuture<Void> filled = isRoot || seesOpenedBuckets(call)
                 ? page.addOfTenant(bucket -> isRoot || isVisible(call, bucket))
                 : page.addOwned();
-        return filled.thenApply(_ -> page.finish());
+        return filled.thenApply(unused -> page.finish());
     }
 
     private static boolean seesOpenedBuckets(RequestContext call) {
@@ -102,10 +102,10 @@ public final class ListBuckets implements S3Operation {
             return call.buckets().owned(user.id(), prefix, after, max + 1).thenCompose(names -> {
                 more = names.size() > max;
                 last = more ? names.get(max - 1) : "";
+                int count = Math.min(max, names.size());
                 return AsyncLoop.each(
-                        names.stream()
-                                .limit(max)
-                                .gather(Gatherers.windowFixed(BATCH))
+                        IntStream.iterate(0, first -> first < count, first -> first + BATCH)
+                                .mapToObj(first -> names.subList(first, Math.min(count, first + BATCH)))
                                 .toList(),
                         batch -> call.buckets()
                                 .findAll(user.tenant(), batch)

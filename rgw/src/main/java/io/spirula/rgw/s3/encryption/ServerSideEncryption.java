@@ -37,6 +37,11 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         String algorithm = call.headers().get(HEADER);
         String masterKey = call.headers().get(MASTER_KEY);
         CustomerKey customer = CustomerKey.of(call, CustomerKey.HEADERS);
+        if (masterKey == null
+                && KMS.equals(algorithm)
+                && call.gateway().encryption().keys().forOtherNames() != null) {
+            masterKey = "alias/aws/s3"; // Amazon's default key
+        }
         boolean known = algorithm == null
                 ? masterKey == null
                 : algorithm.equals(AES256) ? masterKey == null : algorithm.equals(KMS) && masterKey != null;

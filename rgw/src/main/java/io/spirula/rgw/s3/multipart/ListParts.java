@@ -43,7 +43,7 @@ public final class ListParts implements S3Operation {
             }
             // The end of the upload removes its parts, which must not look as if they had never arrived.
             CompletableFuture<MultipartUploads.PartPage> parts = uploads.parts(call.key(), id, after, max)
-                    .thenCompose(page -> uploads.find(call.key(), id).thenApply(_ -> page));
+                    .thenCompose(page -> uploads.find(call.key(), id).thenApply(unused -> page));
             List<String> users = List.of(upload.owner(), upload.initiator());
             return parts.thenCombine(OwnerDisplayNames.find(call.users(), users), (page, owners) -> {
                 XmlWriter xml = XmlWriter.s3("ListPartsResult")

@@ -119,12 +119,12 @@ public final class CopyObject implements S3Operation {
             RequestContext call, NewObjectSettings object, ObjectVersion original, Map<String, String> attributes) {
         call.checkSize(original.size());
         for (String ofData : List.of(ObjectAttributeNames.ENCRYPTION_KEY, ObjectAttributeNames.PARTS)) {
-            attributes.compute(ofData, (name, _) -> original.attribute(name));
+            attributes.compute(ofData, (name, unused) -> original.attribute(name));
         }
-        NewObjectMetadata draft = object.draft(call, original.size(), _ -> attributes);
+        NewObjectMetadata draft = object.draft(call, original.size(), ignored -> attributes);
         return ServerSideEncryption.ofSource(call, original) // The sender must have the key, as for any other copy.
                 .thenCompose(
-                        _ -> call.objects().replaceMetadata(call.key(), original, draft, WriteConditions.of(call)));
+                        done -> call.objects().replaceMetadata(call.key(), original, draft, WriteConditions.of(call)));
     }
 
     private static Response respond(RequestContext call, CopySource source, ObjectVersion version) {

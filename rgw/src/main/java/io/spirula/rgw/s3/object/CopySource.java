@@ -63,8 +63,8 @@ public record CopySource(
         return ServerSideEncryption.ofSource(call, version)
                 .thenCompose(dataKey -> objects.read(key, version, dataKey, from, length))
                 .thenApply(data -> new ChecksummedBody(data, new Headers(), new Headers(), algorithms))
-                .thenCompose(
-                        body -> FutureFailures.attempt(() -> use.apply(body)).whenComplete((_, _) -> body.close()));
+                .thenCompose(body ->
+                        FutureFailures.attempt(() -> use.apply(body)).whenComplete((unused, ignored) -> body.close()));
     }
 
     /** Fails with {@link VersionReplacedException} if the header now names another version, or other metadata. */

@@ -91,7 +91,7 @@ final class DatabaseRebuild {
             log.append("entries of the usage log may be lost");
         }
         try {
-            copy.scan(root.sectionStart(TableSection.BUCKET), root.sectionEnd(TableSection.BUCKET), (_, value) -> {
+            copy.scan(root.sectionStart(TableSection.BUCKET), root.sectionEnd(TableSection.BUCKET), (unused, value) -> {
                 new SalvagedBucketIndex(copy, Bucket.CODEC.fromBytes(value), gaps, log, now).repair();
                 return true;
             });

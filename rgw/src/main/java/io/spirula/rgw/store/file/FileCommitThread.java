@@ -102,7 +102,7 @@ final class FileCommitThread {
         StoreException why = failure;
         Map<Reactor, List<QueuedCommit<?>>> done = new LinkedHashMap<>();
         for (QueuedCommit<?> one : group.subList(from, to)) {
-            done.computeIfAbsent(one.reactor, _ -> new ArrayList<>()).add(one);
+            done.computeIfAbsent(one.reactor, unused -> new ArrayList<>()).add(one);
         }
         done.forEach((reactor, its) -> reactor.execute(() -> its.forEach(one -> one.complete(why))));
         return to;

@@ -293,7 +293,8 @@ public final class FileStore implements GatewayStore {
     public BlobStore blobs(String place) {
         return new FileBlobStore(
                 this,
-                blobs.computeIfAbsent(place, _ -> new BlobDirectory(blobDirectory(), StoreNameValidator.check(place))));
+                blobs.computeIfAbsent(
+                        place, unused -> new BlobDirectory(blobDirectory(), StoreNameValidator.check(place))));
     }
 
     @Override

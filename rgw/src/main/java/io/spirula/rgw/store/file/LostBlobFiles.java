@@ -66,7 +66,7 @@ final class LostBlobFiles {
     void list(Path directory, Path database) throws IOException {
         List<Bytes> next = new ArrayList<>(List.of(Bytes.wrap(new byte[] {1}))); // Lower keys belong to no table.
         while (!next.isEmpty()) {
-            db.scan(next.removeFirst(), Bytes.wrap(new byte[] {-1}), (key, _) -> {
+            db.scan(next.removeFirst(), Bytes.wrap(new byte[] {-1}), (key, unused) -> {
                 TableKeys table = TableKeys.of(key);
                 next.add(table.end());
                 addBlobs(table);

@@ -307,8 +307,8 @@ final class MetadataDatabase implements AutoCloseable {
         TableKeys root = RootTableMirror.ROOT;
         try {
             find(FileStore.FORMAT);
-            return scan(root.table(), root.sectionStart(TableSection.LOG), (_, _) -> true)
-                    && scan(root.sectionEnd(TableSection.LOG), root.end(), (_, _) -> true);
+            return scan(root.table(), root.sectionStart(TableSection.LOG), (unused, ignored) -> true)
+                    && scan(root.sectionEnd(TableSection.LOG), root.end(), (key, value) -> true);
         } catch (StoreException e) {
             return false;
         }

@@ -74,7 +74,7 @@ final class SalvagedBucketIndex {
             each(TableSection.BODY, this::reportIfOrphaned);
             each(TableSection.CURRENT, this::checkVersion);
             each(TableSection.VERSION, this::checkVersion);
-            each(TableSection.UPLOAD, _ -> usage.add(PLACEHOLDER));
+            each(TableSection.UPLOAD, unused -> usage.add(PLACEHOLDER));
             each(TableSection.PART, entry -> {
                 long size = UploadedPart.CODEC.fromBytes(entry.value()).size();
                 usage.add(new StorageUsage(0, 0, 0, StorageUsage.ofObject(size).rounded(), 0));

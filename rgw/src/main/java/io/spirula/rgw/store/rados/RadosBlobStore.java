@@ -101,7 +101,7 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
         return pool.get()
                 .thenCompose(io -> RadosInternals.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
                 .handle(RadosErrors::translate)
-                .thenAccept(_ -> {});
+                .thenAccept(unused -> {});
     }
 
     @Override
