@@ -19,20 +19,23 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
- * The Java side of {@code it/bench/client-against-librados}. Arguments: a ceph.conf and a pool. Each input line has a
- * workload with its seconds or blocks, and is answered with the number of operations and their seconds.
+ * The Java side of {@code it/bench/client-against-librados}. Arguments: a ceph.conf, a pool and a file to upload. Each
+ * input line has a workload with its seconds or blocks, and is answered with the number of operations and their
+ * seconds.
  */
 public final class ClientLoad {
     private static final int DEPTH = 16;
     private static final int SMALL_BYTES = 4096;
 
     private final IoCtx io;
+    private final Path file;
     private final StripedObject stream;
     private final byte[] block = new byte[4 << 20];
     private final List<Bytes> objects =
             IntStream.range(0, 64).mapToObj(i -> Bytes.of("java." + i)).toList();
 
-    private ClientLoad(IoCtx io) {
+    private ClientLoad(IoCtx io, Path file) {
+        this.file = file;
         this.io = io;
         stream = Striper.of(io).object("stream");
         ThreadLocalRandom.current().nextBytes(block);
@@ -41,13 +44,13 @@ public final class ClientLoad {
 
     public static void main(String[] args) throws IOException {
         try (Rados rados = Rados.builder().conf(Path.of(args[0])).connect()) {
-            ClientLoad load = new ClientLoad(rados.ioCtx(args[1]));
+            ClientLoad load = new ClientLoad(rados.ioCtx(args[1]), Path.of(args[2]));
             for (String line = IO.readln(); line != null; line = IO.readln()) {
                 String[] words = line.split(" ");
                 long start = System.nanoTime();
                 long operations = load.run(words[0], Integer.parseInt(words[1]));
                 double seconds = (System.nanoTime() - start) / 1e9;
-                if (words[0].equals("download")) {
+                if (words[0].matches("download|put")) {
                     load.stream.remove();
                 }
                 System.out.println(operations + " " + seconds);
@@ -61,6 +64,7 @@ public final class ClientLoad {
             case "write" -> repeat(amount, (object, at) -> async.write(object, at, Bytes.wrap(block, at, SMALL_BYTES)));
             case "read" -> repeat(amount, (object, at) -> async.read(object, at, SMALL_BYTES));
             case "upload" -> upload(amount) / block.length;
+            case "put" -> stream.upload(file) / block.length;
             case "download" -> stream.download(OutputStream.nullOutputStream()) / block.length;
             default -> throw new IllegalArgumentException(workload);
         };
