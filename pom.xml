@@ -287,6 +287,12 @@
 
   <profiles>
     <profile>
+      <!-- ./run-tests saves the time of these modules unless it builds a release. -->
+      <id>shaded</id>
+      <activation><property><name>!spirula.unshaded</name></property></activation>
+      <modules><module>shaded</module></modules>
+    </profile>
+    <profile>
       <id>linux</id>
       <activation><os><name>linux</name></os></activation>
       <properties><test.jvm.linux>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.linux></properties>

@@ -21,8 +21,8 @@
   </dependencyManagement>
 
   <dependencies>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-rbd</artifactId></dependency>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-rbd-shaded</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-shaded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
   </dependencies>
 

@@ -17,14 +17,12 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-bom</artifactId><version>${spirula.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Spirula needs Netty 4.2. Without this, a library such as the AWS SDK mixes in jars of Netty 4.1. -->
-      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>4.2.18.Final</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
 
   <dependencies>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados-shaded</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-shaded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
   </dependencies>
 

@@ -60,6 +60,15 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>shaded</id>
+      <activation><property><name>!spirula.unshaded</name></property></activation>
+      <!-- These come last on the class path, so they hide no class. -->
+      <dependencies>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-shaded</artifactId></dependency>
+        <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-s3-shaded</artifactId></dependency>
+      </dependencies>
+    </profile>
     <profile><id>release</id><properties><release.skip>false</release.skip></properties></profile>
   </profiles>
 </project>

@@ -131,7 +131,9 @@ class ReleaseFilesTest {
                 .map(match -> match.group(1))
                 .toList();
         assertThat(modules).contains("spirula-librados");
-        assertThat(shell("ls \"$0/maven/io/spirula\"")).contains("spirula").hasSize(modules.size() + 2);
+        assertThat(shell("ls \"$0/maven/io/spirula\""))
+                .contains("spirula", "spirula-shaded")
+                .hasSize(modules.size() + 3);
         Set<LocalDateTime> times = new HashSet<>();
         for (String module : modules) {
             assertThat(artifact(module, version, ".pom")).content().contains("<name>", "<description>");

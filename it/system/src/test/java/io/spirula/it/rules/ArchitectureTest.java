@@ -71,6 +71,8 @@ class ArchitectureTest {
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mon\\.store\\.Rocks.*")))
             // Starts a reactor for a client that was not given one, and has threads of applications wait for it.
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.librados\\.Rados(Client|Environment)")))
+            // Has no threads in the simulator.
+            .and(not(HasName.Predicates.name("io.spirula.librados.call.CallbackExecutor")))
             .as("pure cores");
 
     @ParameterizedTest
@@ -145,6 +147,11 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty.."));
+    }
+
+    @Test
+    void logsNeedOnlyTheFirstVersionOfSlf4j() { // Applications choose the version. Use common.env.Logs instead.
+        check(noClasses().should().dependOnClassesThat().haveSimpleName("LoggingEventBuilder"));
     }
 
     @Test

@@ -22,7 +22,7 @@ class SourcesTest {
     @Test
     void everyPackageSaysWhatItOwns() throws IOException {
         List<Path> silent = SourceFiles.sources(CHECKOUT).stream()
-                .filter(f -> f.toString().contains("/src/main/java/"))
+                .filter(f -> f.toString().contains("/src/main/java/") && !f.endsWith("module-info.java"))
                 .map(Path::getParent)
                 .distinct()
                 .filter(p -> !Files.exists(p.resolve("package-info.java")))

@@ -49,21 +49,40 @@ final class MavenRepository {
     void write() throws IOException {
         Pom bom = Pom.read(parent.directory().resolve("bom"));
         List<String> published = bom.values("dependencyManagement/dependencies/dependency/artifactId");
-        writePom(parent);
         writePom(bom);
-        for (String name : parent.values("modules/module")) {
-            Pom module = Pom.read(parent.directory().resolve(name));
-            if (published.contains(module.value("artifactId"))) {
-                writePom(module);
-                copyJar(file(module, ".jar"));
-                pack(module.directory().resolve("src/main/java"), file(module, "-sources.jar"));
-                writeJavadoc(module);
-            }
-        }
+        writeModules(parent, published);
         for (Path file : Release.filesBelow(repository)) {
             Files.writeString(Path.of(file + ".md5"), Release.digest("MD5", file));
             Files.writeString(Path.of(file + ".sha1"), Release.digest("SHA-1", file));
         }
+    }
+
+    private void writeModules(Pom aggregator, List<String> published) throws IOException {
+        writePom(aggregator);
+        for (String name : aggregator.values("/modules/module")) { // This includes the modules of profiles.
+            Pom module = Pom.read(aggregator.directory().resolve(name));
+            if (!module.values("modules").isEmpty()) {
+                writeModules(module, published);
+            } else if (published.contains(module.value("artifactId"))) {
+                writePom(module);
+                copyJar(file(module, ".jar"));
+                pack(
+                        withSourcesOf(module).stream()
+                                .map(one -> one.directory().resolve("src/main/java"))
+                                .toList(),
+                        file(module, "-sources.jar"));
+                writeJavadoc(module);
+            }
+        }
+    }
+
+    /** Returns a module, or those that its property {@code sources.modules} names. */
+    private List<Pom> withSourcesOf(Pom module) throws IOException {
+        List<Pom> modules = new ArrayList<>();
+        for (String name : module.value("properties/sources.modules").split(" ")) {
+            modules.add(name.isEmpty() ? module : Pom.read(parent.directory().resolve(name)));
+        }
+        return modules;
     }
 
     private Path file(Pom module, String suffix) throws IOException {
@@ -83,25 +102,30 @@ final class MavenRepository {
                 .filter(entry -> entry.endsWith(name))
                 .findFirst()
                 .orElseThrow(() -> new IOException(name + " is in the BOM, but no dependency of tools/release"));
-        Files.copy(built, target);
+        Files.write(target, Files.readAllBytes(built)); // ModiTect makes its jars readable for their owner only.
     }
 
     private void writeJavadoc(Pom module) throws IOException {
         String title = module.value("name") + " " + version;
-        String globs = module.value("properties/javadoc.sources");
+        String own = module.value("properties/javadoc.sources");
+        List<String> sources = new ArrayList<>();
+        for (Pom part : withSourcesOf(module)) {
+            String globs = own.isEmpty() ? part.value("properties/javadoc.sources") : own;
+            for (String glob : globs.isEmpty() ? new String[0] : globs.split("\\s+")) {
+                sources.addAll(matching(part.directory().resolve("src/main/java/io/spirula"), glob + ".java"));
+            }
+        }
         Path pages = Files.createTempDirectory(repository, "javadoc");
-        if (globs.isEmpty()) {
+        if (sources.isEmpty()) {
             Files.writeString(pages.resolve("index.html"), NO_API.replace("@TITLE@", title));
         } else {
             List<String> arguments = new ArrayList<>(List.of(JAVADOC_OPTIONS.split(" ")));
             arguments.addAll(
                     List.of("-d", pages.toString(), "-cp", CLASS_PATH, "-windowtitle", title, "-doctitle", title));
-            for (String glob : globs.split("\\s+")) {
-                arguments.addAll(matching(module.directory().resolve("src/main/java/io/spirula"), glob + ".java"));
-            }
+            arguments.addAll(sources);
             ExternalTools.runJdkTool("javadoc", arguments.toArray(String[]::new));
         }
-        pack(pages, file(module, "-javadoc.jar"));
+        pack(List.of(pages), file(module, "-javadoc.jar"));
         DirectoryTreeDeleter.delete(pages);
     }
 
@@ -118,12 +142,14 @@ final class MavenRepository {
     }
 
     /** Writes a jar whose bytes depend only on the names and the contents of the files. */
-    private void pack(Path directory, Path jar) throws IOException {
+    private void pack(List<Path> directories, Path jar) throws IOException {
         Map<String, Path> entries = new TreeMap<>();
         entries.put("META-INF/LICENSE", parent.directory().resolve("LICENSE"));
         entries.put("META-INF/NOTICE", parent.directory().resolve("NOTICE"));
-        Release.filesBelow(directory)
-                .forEach(file -> entries.put(directory.relativize(file).toString(), file));
+        for (Path directory : directories) {
+            Release.filesBelow(directory)
+                    .forEach(file -> entries.put(directory.relativize(file).toString(), file));
+        }
         LocalDateTime time = parent.timestamp().toLocalDateTime();
         try (ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(jar)))) {
             for (var file : entries.entrySet()) {
