@@ -405,7 +405,7 @@ public final class AsyncIoCtx {
         }
         ThrottledCall<Watch> call =
                 throttledCall(object, OsdOp.FLAG_WRITE | (settings.fullTry() ? OsdOp.FLAG_FULL_TRY : 0), 0);
-        call.releasing(Watch::withdraw);
+        var unused = call.releasing(Watch::withdraw);
         return begin(call, () -> {
             Watch watch = new Watch(this, target(object), call.what, watchTimeout, handler);
             call.onGivingUp(watch::withdraw);

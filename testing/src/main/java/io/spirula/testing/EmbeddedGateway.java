@@ -24,6 +24,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.GeneralSecurityException;
@@ -106,7 +107,7 @@ public final class EmbeddedGateway implements AutoCloseable {
                 await(() -> step.apply(provisioning));
             }
             int port = gateway.listen(
-                    new InetSocketAddress(HOST, given.port),
+                    new InetSocketAddress(InetAddress.getAllByName(HOST)[0], given.port),
                     certificate == null ? null : TlsCertificate.of(certificate),
                     own -> request -> interceptor.handle(request, own));
             uri = URI.create((given.tls ? "https://" : "http://") + HOST + ":" + port);
@@ -255,8 +256,8 @@ public final class EmbeddedGateway implements AutoCloseable {
             throw new IllegalStateException("the gateway is closed");
         }
         try {
-            return CompletableFuture.supplyAsync(task, reactor)
-                    .thenCompose(Function.identity())
+            return CompletableFuture.allOf()
+                    .thenComposeAsync(x -> task.get(), reactor)
                     .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,6 +1,7 @@
 package io.spirula.rgw.daemon;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.netty.util.NetUtil;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
@@ -241,7 +242,8 @@ public final class GatewayServer implements AutoCloseable {
             InetSocketAddress address, @Nullable TlsCertificate certificate, int s3Port, @Nullable URI s3Url)
             throws IOException {
         String secret = gateway.newAccessKey().secretKey();
-        int port = listen(new InetSocketAddress("127.0.0.1", 0), null, router -> new ConsoleEntrance(secret, router));
+        int port = listen(
+                new InetSocketAddress(NetUtil.LOCALHOST4, 0), null, router -> new ConsoleEntrance(secret, router));
         URI entrance = URI.create("http://127.0.0.1:" + port);
         var settings = new ConsoleSettings(certificate != null, s3Port, s3Url, entrance, secret, options);
         console = new GatewayConsole(gateway, reactor, new SecureRandom(), settings);

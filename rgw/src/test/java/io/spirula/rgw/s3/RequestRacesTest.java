@@ -36,7 +36,7 @@ class RequestRacesTest {
     private static final Pattern LOST_RACE = Pattern.compile("OperationAborted|SlowDown|^background$");
 
     /** @param rule the action of the lifecycle rule that the bucket has if this one is stopped */
-    private record Action(String name, String rule, BiFunction<RacedBucket, S3Fixture, String> run) {
+    record Action(String name, String rule, BiFunction<RacedBucket, S3Fixture, String> run) {
         @Override
         public String toString() {
             return name;

@@ -164,7 +164,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
             return CompletableFuture.completedFuture(null);
         }
         String late = "no rotating keys from the monitors within " + PendingMonRequests.seconds(timeout) + " s: ";
-        return keyWaiters.add(++lastWaiter, null, timeout, () -> late + lastError);
+        return keyWaiters.add(++lastWaiter, () -> null, timeout, () -> late + lastError);
     }
 
     private void wakeKeyWaiters() {
