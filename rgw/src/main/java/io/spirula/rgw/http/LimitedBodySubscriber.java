@@ -35,7 +35,7 @@ final class LimitedBodySubscriber implements HttpResponse.BodySubscriber<byte[]>
         if (receivedBytes <= maxBytes) {
             whole.onNext(pieces);
         } else {
-            whole.onError(new IOException("the response has more than " + maxBytes + " bytes"));
+            whole.onError(new IOException("the response exceeds " + maxBytes + " bytes"));
             cancel.run();
         }
     }

@@ -39,7 +39,7 @@ class OsdCommandsTest {
     @Test
     void anOsdThatIsMarkedAsDestroyedMayStillHaveTheOnlyCopy() {
         osd("old", "destroyed");
-        fake.answers.put("osd ok-to-replace", "1.0 is down");
+        fake.answers.put("osd ok-to-replace", "unsafe: 1.0 is down");
         assertThatThrownBy(() -> osds.replace("1", at("/srv/new"))).hasMessageContaining("1.0 is down");
         assertThat(fake.changes).isEmpty();
     }
