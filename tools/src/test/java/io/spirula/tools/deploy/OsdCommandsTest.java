@@ -40,8 +40,12 @@ class OsdCommandsTest {
     void anOsdThatIsMarkedAsDestroyedMayStillHaveTheOnlyCopy() {
         osd("old", "destroyed");
         fake.answers.put("osd ok-to-replace", "unsafe: 1.0 is down");
-        assertThatThrownBy(() -> osds.replace("1", at("/srv/new"))).hasMessageContaining("1.0 is down");
-        assertThat(fake.changes).isEmpty();
+        fake.atPause = () -> {
+            fake.changes.add("recovery");
+            fake.answers.remove("osd ok-to-replace");
+        };
+        osds.replace("1", at("/srv/new"));
+        assertThat(fake.changes).containsExactly("recovery", "osd destroy", "osd new");
     }
 
     @Test
