@@ -69,7 +69,7 @@
                   <exclude>META-INF/io.netty.*</exclude>
                   <exclude>META-INF/native-image/</exclude>
                   <exclude>META-INF/proguard/</exclude>
-                  <exclude>META-INF/services/</exclude>
+                  <exclude>%regex[META-INF/services/(?!io\.spirula\.).*]</exclude>
                   <exclude>META-INF/versions/</exclude>
                 </excludes>
               </filter>
