@@ -3,6 +3,7 @@ package io.spirula.librados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolSnap;
@@ -44,6 +45,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An asynchronous I/O context for the objects of one pool. Every method returns a future, which fails with a
@@ -58,6 +61,8 @@ import org.jspecify.annotations.Nullable;
  * @see IoCtx the same operations, blocking
  */
 public final class AsyncIoCtx {
+    private static final Logger LOG = LoggerFactory.getLogger(AsyncIoCtx.class);
+
     private static final long MAX_OBJECT_BYTES = 128L << 20;
     /**
      * The namespace that stands for all namespaces in a listing. Source: include/rados/librados.h,
@@ -488,7 +493,7 @@ public final class AsyncIoCtx {
      * @return a future that completes when that is done
      */
     public CompletableFuture<Void> lockExclusive(Bytes object, LockRequest request) {
-        return lock(object, LockType.EXCLUSIVE, request);
+        return lockUnlessGivenUp(object, LockType.EXCLUSIVE, request);
     }
 
     /**
@@ -500,7 +505,23 @@ public final class AsyncIoCtx {
      * @return a future that completes when that is done
      */
     public CompletableFuture<Void> lockShared(Bytes object, LockRequest request) {
-        return lock(object, LockType.SHARED, request);
+        return lockUnlessGivenUp(object, LockType.SHARED, request);
+    }
+
+    /** Releases a new lock that arrives too late. A renewal stays, because its caller may have held the lock before. */
+    private CompletableFuture<Void> lockUnlessGivenUp(Bytes object, LockType type, LockRequest request) {
+        Objects.requireNonNull(object, "object");
+        if (request.renewal() != LockRequest.Renewal.FORBIDDEN || series != null) {
+            return lock(object, type, request);
+        }
+        CallFuture<Void> call = new CallFuture<Void>(client, callbacks)
+                .releasing(late -> Futures.whenDone(unlock(object, request.name(), request.cookie()), (done, error) -> {
+                    if (error != null) {
+                        LOG.warn("cannot release the abandoned lock '{}': {}", request.name(), error.getMessage());
+                    }
+                }));
+        call.follow(() -> forStepsOf(call).lock(object, type, request));
+        return call;
     }
 
     CompletableFuture<Void> lock(Bytes object, LockType type, LockRequest request) {

@@ -44,6 +44,7 @@ class GivingUpTest extends ErasureScenario {
         READ,
         WATCH,
         HOLD,
+        PLAIN_LOCK,
         NOTIFY,
         COMMAND,
         UPLOAD
@@ -115,6 +116,7 @@ class GivingUpTest extends ErasureScenario {
                 case READ -> async.read(object, 0, 0);
                 case WATCH -> async.watch(object, _ -> {});
                 case HOLD -> async.holdExclusive(object, LOCK);
+                case PLAIN_LOCK -> async.lockExclusive(object, LOCK);
                 case NOTIFY -> async.notify(object, DATA);
                 case COMMAND ->
                     rados.async().monCommand(MonCommandJson.json("config-key set", "key", object.utf8(), "val", "x"));
@@ -169,6 +171,11 @@ class GivingUpTest extends ErasureScenario {
             } else if (error.isEmpty() && future.join() instanceof HeldLock lock) {
                 await(CompletableFuture.anyOf(
                         lock.lost(), lock.closeAsync().exceptionallyCompose(_ -> new CompletableFuture<>())));
+            } else if (error.isEmpty() && call == Call.PLAIN_LOCK) {
+                for (var locker :
+                        await(io.lockInfo(object, LOCK.name())).lockers().keySet()) {
+                    await(io.breakLock(object, LOCK.name(), locker));
+                }
             }
             assertThat(RadosInternals.isIdle(rados))
                     .as("%s has left nothing", object)
