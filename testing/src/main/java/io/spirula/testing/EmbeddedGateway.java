@@ -77,6 +77,7 @@ public final class EmbeddedGateway implements AutoCloseable {
     private static final long LAST_SECOND = 4_102_444_800L; // the start of 2100
 
     private final NettyReactor reactor;
+    private final MemoryStore store = new MemoryStore();
     private final S3Clock clock = new S3Clock();
     private final S3Interceptor interceptor;
     private final GatewayServer gateway;
@@ -97,8 +98,7 @@ public final class EmbeddedGateway implements AutoCloseable {
                         Instant.now(),
                         BigInteger.valueOf(System.nanoTime()).abs())
                 : null;
-        gateway = await(
-                () -> GatewayServer.open(List.of(new GatewayReactor(reactor, new MemoryStore())), settings, clock));
+        gateway = await(() -> GatewayServer.open(List.of(new GatewayReactor(reactor, store)), settings, clock));
         try {
             gateway.objects().nameRegion(given.region);
             S3Provisioning provisioning = new S3Provisioning(gateway.objects(), given.hasAccount);
@@ -127,7 +127,7 @@ public final class EmbeddedGateway implements AutoCloseable {
         return new Builder();
     }
 
-    /** {@return the address, with the keys of the first user} That user owns the buckets, and may use IAM. */
+    /** {@return the address, with the keys of the first user} That user owns the buckets. See {@link #ACCOUNT}. */
     public S3Endpoint endpoint() {
         return endpoint(S3Provisioning.OWNER);
     }
@@ -244,7 +244,9 @@ public final class EmbeddedGateway implements AutoCloseable {
             gateway.close();
             reactor.close();
             try {
-                reactor.awaitTermination(TIMEOUT);
+                if (reactor.awaitTermination(TIMEOUT)) {
+                    store.clear(); // A static field may keep this gateway until all tests have ended.
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt(); // The gateway stops without this thread.
             }

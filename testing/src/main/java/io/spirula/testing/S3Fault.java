@@ -31,7 +31,7 @@ public final class S3Fault {
     }
 
     final Effect effect;
-    final Predicate<S3Request> condition;
+    private final Predicate<S3Request> condition;
     final long times;
 
     private S3Fault(Effect effect, Predicate<S3Request> condition, long times) {
@@ -110,13 +110,21 @@ public final class S3Fault {
                 gateway.handle(request).thenApplyAsync(response -> response, task -> reactor.schedule(delay, task)));
     }
 
+    boolean hits(S3Request request) {
+        try {
+            return condition.test(request);
+        } catch (AssertionError e) {
+            throw new IllegalStateException("the condition of a fault has failed", e);
+        }
+    }
+
     private static Response drop(Response response) {
         response.body().close();
         return Response.of(Response.NO_ANSWER);
     }
 
     /**
-     * {@return this fault for one operation only}
+     * {@return this fault for one operation only} For several operations, use {@link #when} or several faults.
      *
      * @param operation a name as in {@link S3Request#operation}
      * @throws IllegalArgumentException if there is no such operation

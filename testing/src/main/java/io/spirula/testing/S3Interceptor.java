@@ -90,7 +90,7 @@ final class S3Interceptor {
 
     private synchronized @Nullable S3Fault takeFault(S3Request request) {
         for (Injection injection : List.copyOf(faults)) {
-            if (injection.fault.condition.test(request)) {
+            if (injection.fault.hits(request)) {
                 if (++injection.hits == injection.fault.times) {
                     faults.remove(injection);
                 }

@@ -91,6 +91,12 @@ public final class MemoryStore implements GatewayStore {
     @Override
     public void close() {}
 
+    /** Discards all tables and blobs. */
+    public void clear() {
+        tables.clear();
+        places.values().forEach(Map::clear);
+    }
+
     private record MemoryTable(Map<String, TableData> tables, String name) implements Table {
 
         @Override

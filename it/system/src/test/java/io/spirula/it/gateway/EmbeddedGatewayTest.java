@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,20 @@ class EmbeddedGatewayTest {
         assertThatThrownBy(() -> put(reader, "reports")).hasMessageContaining("403");
         assertThatThrownBy(() -> reader.createBucket(b -> b.bucket("own"))).hasMessageContaining("403");
         assertThat(s3.headBucket(b -> b.bucket("reports")).bucketRegion()).isEqualTo("eu-west-1");
+    }
+
+    @Test
+    void aConditionThatFailsCausesStatus500AndClosingEndsItsThread() throws Exception {
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        try (EmbeddedGateway own = EmbeddedGateway.inMemory()) {
+            own.inject(S3Fault.slowDown().when(_ -> {
+                thread.complete(Thread.currentThread());
+                throw new AssertionError("an assertion of the test");
+            }));
+            assertThat(send(HttpRequest.newBuilder(own.endpoint().uri())).statusCode())
+                    .isEqualTo(500);
+        }
+        assertThat(thread.join().isAlive()).isFalse();
     }
 
     @Test

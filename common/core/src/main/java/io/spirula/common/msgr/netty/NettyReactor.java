@@ -165,6 +165,8 @@ public final class NettyReactor implements Reactor, AutoCloseable {
 
     /** Waits until the thread of a closed reactor has ended. Returns false if it has not in time. */
     public boolean awaitTermination(Duration timeout) throws InterruptedException {
-        return group.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        // Netty's own method returns while the thread still runs, and may load classes.
+        Thread own = thread;
+        return own == null || own.join(timeout);
     }
 }
