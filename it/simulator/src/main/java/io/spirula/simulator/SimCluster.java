@@ -9,7 +9,6 @@ import io.spirula.librados.RadosBuilder;
 import io.spirula.mgr.stats.PgMap;
 import io.spirula.mon.quorum.MonState;
 import io.spirula.osd.pg.PlacementGroup;
-import io.spirula.simulator.check.ExcusedObjects;
 import io.spirula.testing.rados.ClusterBlueprint;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package io.spirula.rgw.daemon;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.netty.util.NetUtil;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
@@ -39,6 +38,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -243,7 +243,9 @@ public final class GatewayServer implements AutoCloseable {
             throws IOException {
         String secret = gateway.newAccessKey().secretKey();
         int port = listen(
-                new InetSocketAddress(NetUtil.LOCALHOST4, 0), null, router -> new ConsoleEntrance(secret, router));
+                new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0),
+                null,
+                router -> new ConsoleEntrance(secret, router));
         URI entrance = URI.create("http://127.0.0.1:" + port);
         var settings = new ConsoleSettings(certificate != null, s3Port, s3Url, entrance, secret, options);
         console = new GatewayConsole(gateway, reactor, new SecureRandom(), settings);

@@ -1,6 +1,7 @@
 package io.spirula.simulator.check;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.simulator.ExcusedObjects;
 import io.spirula.simulator.SimulationFailure;
 import java.util.ArrayDeque;
 import java.util.HashSet;

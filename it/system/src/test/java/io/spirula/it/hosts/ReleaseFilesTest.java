@@ -141,7 +141,11 @@ class ReleaseFilesTest {
                     .entrySet()) {
                 try (ZipFile jar = new ZipFile(
                         artifact(module, version, kind.getKey() + ".jar").toFile())) {
-                    jar.stream().forEach(entry -> times.add(entry.getTimeLocal()));
+                    // The entries of relocated libraries keep the times of their own releases.
+                    jar.stream()
+                            .filter(entry -> !jar.getName().endsWith("-shaded-" + version + ".jar")
+                                    || entry.getName().matches("io/spirula/(?!shaded/).*class"))
+                            .forEach(entry -> times.add(entry.getTimeLocal()));
                     assertThat(jar.stream().map(ZipEntry::getName))
                             .contains("META-INF/LICENSE", "META-INF/NOTICE")
                             .anyMatch(name -> name.endsWith(kind.getValue()));

@@ -1,4 +1,4 @@
-package io.spirula.simulator.check;
+package io.spirula.simulator;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
