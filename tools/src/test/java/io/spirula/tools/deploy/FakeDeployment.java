@@ -38,6 +38,7 @@ final class FakeDeployment {
 
     /** Runs each time that a command waits for the cluster. */
     Runnable atPause = () -> {};
+
     final Set<String> lost = new HashSet<>();
     final List<String> changes = new ArrayList<>();
     final ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -55,7 +56,10 @@ final class FakeDeployment {
         answers.put("mon dump", "{\"mons\": [{\"name\": \"h1\"}, {\"name\": \"h2\"}, {\"name\": \"h3\"}]}");
         answers.put("status", HEALTHY);
         deployment = new Deployment(
-                this::answer, FakeHost::new, new PrintStream(printed, true, StandardCharsets.UTF_8), () -> atPause.run());
+                this::answer,
+                FakeHost::new,
+                new PrintStream(printed, true, StandardCharsets.UTF_8),
+                () -> atPause.run());
     }
 
     static DebianPackage release(String version, String upgradesFrom, Integer... formats) {
