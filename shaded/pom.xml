@@ -69,7 +69,8 @@
                   <exclude>META-INF/io.netty.*</exclude>
                   <exclude>META-INF/native-image/</exclude>
                   <exclude>META-INF/proguard/</exclude>
-                  <exclude>%regex[META-INF/services/(?!io\.spirula\.).*]</exclude>
+                  <!-- The plugin turns a backslash into a slash, even in a regular expression. -->
+                  <exclude>%regex[META-INF/services/(?!io[.]spirula[.]).*]</exclude>
                   <exclude>META-INF/versions/</exclude>
                 </excludes>
               </filter>
