@@ -144,7 +144,7 @@ class ReleaseFilesTest {
                     // The entries of relocated libraries keep the times of their own releases.
                     jar.stream()
                             .filter(entry -> !jar.getName().endsWith("-shaded-" + version + ".jar")
-                                    || entry.getName().matches("io/spirula/(?!shaded/).*class"))
+                                    || entry.getName().matches("io/spirula/(?!.*shaded/).*class"))
                             .forEach(entry -> times.add(entry.getTimeLocal()));
                     assertThat(jar.stream().map(ZipEntry::getName))
                             .contains("META-INF/LICENSE", "META-INF/NOTICE")
