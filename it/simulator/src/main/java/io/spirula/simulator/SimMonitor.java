@@ -140,6 +140,10 @@ public final class SimMonitor {
         });
     }
 
+    public SimDiskTiming disk() {
+        return disk;
+    }
+
     public SimHost host() {
         return host;
     }

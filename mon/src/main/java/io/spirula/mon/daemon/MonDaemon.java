@@ -681,7 +681,12 @@ public final class MonDaemon {
         manager.tick();
         checkDisk();
         long lease = PaxosSettings.of(env.config()).lease().toNanos();
-        if (!isInQuorum() && env.clock().nanoTime() - leftNanos > 2 * lease) {
+        // The others go on without a monitor whose disk hangs, and its clients must follow them.
+        boolean isStalled = paxos.stalledNanos() > 2 * lease && monmap.map().size() > 2;
+        if (isStalled && isInQuorum()) {
+            membership.bootstrap("its disk does not answer");
+        }
+        if (isStalled || !isInQuorum() && env.clock().nanoTime() - leftNanos > 2 * lease) {
             monitor.dropSessions();
         }
         if (proposals.isLeading()) {

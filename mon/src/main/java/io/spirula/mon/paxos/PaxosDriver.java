@@ -64,6 +64,7 @@ public final class PaxosDriver {
     private int sendingEpoch;
     private long proposedNanos = -1;
     private boolean persisting;
+    private long persistingNanos;
     private boolean busy;
     /**
      * The number of queued events that will change the state of Paxos: the start or end of a quorum, or a proposal.
@@ -164,6 +165,11 @@ public final class PaxosDriver {
         return unsettled == 0 && paxos.isReadable();
     }
 
+    /** Returns the nanoseconds for which Paxos has waited for the disk. Even its timeouts wait meanwhile. */
+    public long stalledNanos() {
+        return persisting ? reactor.clock().nanoTime() - persistingNanos : 0;
+    }
+
     public long firstCommitted() {
         return paxos.record().firstCommitted();
     }
@@ -253,6 +259,7 @@ public final class PaxosDriver {
 
     private void persist(PaxosEffect.Persist p) {
         persisting = true;
+        persistingNanos = reactor.clock().nanoTime();
         committer.commit(p.transaction(), () -> {
             if (stopped) {
                 return;
