@@ -241,6 +241,10 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
 
     @Override
     public void tick() {
+        entities.keySet().stream()
+                .filter(name -> JoinKeyNames.hasExpired(name, clock.now()))
+                .toList()
+                .forEach(this::remove);
         RotatingKeys due = keyServer.dueRotation();
         if (due != null) {
             pendingRotating = due;

@@ -58,12 +58,15 @@ public final class MonmapService extends PaxosService {
     }
 
     /**
-     * Proposes the current monitor map as a new epoch, on the leader, in two cases. If the map was injected into this
+     * Proposes the current monitor map as a new epoch, on the leader, in two cases. If the map was put into a stopped
      * monitor's store, the proposal spreads it to the other monitors. If the map lacks the current release and
      * features, the proposal adds them.
      */
     public void bringUpToDate() {
-        if (stored(INJECTED) != null || !map.equals(map.ofPacific())) {
+        MonMap committed = load(store());
+        boolean isAhead = committed != null
+                && (committed.epoch() < map.epoch() || !committed.monitors().equals(map.monitors()));
+        if (stored(INJECTED) != null || isAhead || !map.equals(map.ofPacific())) {
             change(map);
         }
     }

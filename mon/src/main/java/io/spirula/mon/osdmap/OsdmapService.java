@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * OSDMonitor.
  */
 public final class OsdmapService extends PaxosService {
-    static final String PREFIX = "osdmap";
+    public static final String PREFIX = "osdmap";
     private static final Logger LOG = LoggerFactory.getLogger(OsdmapService.class);
     static final String FULL = "full_";
     static final String CREATING = "osd_pg_creating";
