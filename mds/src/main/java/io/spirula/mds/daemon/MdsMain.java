@@ -15,6 +15,7 @@ import io.spirula.common.daemon.BindAddressPicker;
 import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
+import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.daemon.StartupConfigFetcher;
@@ -32,6 +33,7 @@ import io.spirula.mds.hook.FsHook;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.SortedMap;
@@ -61,21 +63,24 @@ public final class MdsMain {
                         "MDS id '" + name + "' is invalid: give one with -i that does not start with a digit");
             }
             program.installSignalHandlers(log);
-            program.recordCrashes(options.config(), MDS_DATA)
-                    .startPosting(() ->
-                            new CrashReporter.MonitorAccess(options.config(), keyring(options), monitors(options)));
-            while (true) {
-                live(program, options, log);
-                if (!(program.failure() instanceof MdsException why && why.restarts())) {
-                    program.rethrow();
-                    return 0;
-                }
-                LOG.warn("respawning: {}", why.getMessage());
-                if (!program.prepareRestart()) {
-                    return 0;
-                }
-            }
+            host(program, options.config(), log);
+            return 0;
         });
+    }
+
+    /** Runs an MDS until its owner stops it. Throws the reason if the MDS fails. */
+    public static void host(DaemonOwner program, Config config, DaemonLogControl log) throws InterruptedException {
+        DaemonCommandLine options = new DaemonCommandLine(config, false, Map.of());
+        program.recordCrashes(config, MDS_DATA)
+                .startPosting(() -> new CrashReporter.MonitorAccess(config, keyring(options), monitors(options)));
+        do {
+            live(program, options, log);
+            if (!(program.failure() instanceof MdsException why && why.restarts())) {
+                program.rethrow();
+                return;
+            }
+            LOG.warn("respawning: {}", why.getMessage());
+        } while (program.prepareRestart());
     }
 
     private static Keyring keyring(DaemonCommandLine options) {
@@ -87,15 +92,14 @@ public final class MdsMain {
     }
 
     private static @Nullable Config withNetworkOptions(
-            DaemonMainRunner program, Config local, Keyring keyring, List<MonInfo> monitors)
-            throws InterruptedException {
-        try (NettyReactor reactor = NettyReactor.start("mds-start", program::die)) {
+            DaemonOwner program, Config local, Keyring keyring, List<MonInfo> monitors) throws InterruptedException {
+        try (NettyReactor reactor = program.startReactor("mds-start")) {
             return new StartupConfigFetcher(program, reactor, keyring, monitors)
                     .addTo(local, new EntityId(EntityType.MDS, -1));
         }
     }
 
-    private static void live(DaemonMainRunner program, DaemonCommandLine options, DaemonLogControl log)
+    private static void live(DaemonOwner program, DaemonCommandLine options, DaemonLogControl log)
             throws InterruptedException {
         Keyring keyring = keyring(options);
         List<MonInfo> monitors = monitors(options);
@@ -107,7 +111,7 @@ public final class MdsMain {
                 central, monitors.stream().map(MonInfo::addrs).toList());
         EntityAddr address = address(config.get(PUBLIC_ADDR));
         RandomGenerator random = new SecureRandom();
-        NettyReactor reactor = NettyReactor.start("mds", program::die);
+        NettyReactor reactor = program.startReactor("mds");
         try (MetricsEndpoint metrics = new MetricsEndpoint(config, address.host())) {
             SortedMap<String, String> metadata = HostMetadata.collect();
             metadata.putAll(ReportedCephVersion.METADATA);
@@ -116,12 +120,12 @@ public final class MdsMain {
             }
             var env = new MdsDaemon.MdsDependencies(
                     config,
-                    Runtime.getRuntime().maxMemory(),
+                    program.heapBytes(),
                     reactor,
                     random,
                     NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
-                            .adjusted(o -> o.withPorts(BindAddressPicker.ports(config))
-                                    .withHeap(Runtime.getRuntime().maxMemory())),
+                            .adjusted(o ->
+                                    o.withPorts(BindAddressPicker.ports(config)).withHeap(program.heapBytes())),
                     address,
                     monitors,
                     AuthSettings.configured(EntityType.MDS, config),
@@ -131,7 +135,7 @@ public final class MdsMain {
                             .toList(),
                     metadata,
                     program::failed);
-            MdsDaemon daemon = DaemonMainRunner.on(reactor, () -> {
+            MdsDaemon daemon = DaemonOwner.on(reactor, () -> {
                 MdsDaemon started = new MdsDaemon(env);
                 started.start();
                 return started;
@@ -140,8 +144,8 @@ public final class MdsMain {
                     reactor,
                     daemon.counters(),
                     Labels.of("ceph_daemon", config.name().toString())));
-            AdminSocketService adminSocket = DaemonMainRunner.on(
-                    reactor, () -> AdminSocketService.open(config, daemon.commandTable(), reactor, log));
+            AdminSocketService adminSocket =
+                    DaemonOwner.on(reactor, () -> AdminSocketService.open(config, daemon.commandTable(), reactor, log));
             program.awaitStop(config, reactor);
             adminSocket.close();
             CountDownLatch left = new CountDownLatch(1);

@@ -17,6 +17,7 @@ import io.spirula.common.daemon.BindAddressPicker;
 import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
+import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonInfo;
@@ -107,7 +108,9 @@ public final class MonMain {
                 }
                 return 0;
             }
-            return serve(program, withInstalledRunbook(options.config()), directory, log, managers);
+            program.installSignalHandlers(log);
+            host(program, options.config(), log, managers);
+            return 0;
         });
     }
 
@@ -126,39 +129,60 @@ public final class MonMain {
         }
     }
 
-    private static int serve(
-            DaemonMainRunner program, Config given, Path directory, DaemonLogControl log, ManagerProvider managers)
+    /** Runs a monitor and its manager until their owner stops them. Throws the reason if the monitor fails. */
+    public static void host(DaemonOwner program, Config local, DaemonLogControl log, ManagerProvider managers)
             throws InterruptedException {
+        Config given = withInstalledRunbook(local);
         String name = given.name().id();
-        program.installSignalHandlers(log);
         CrashReporter crashes = program.recordCrashes(given, MON_DATA);
         if (!program.awaitRestartDelay(RESTART_DELAY_MAX)) {
-            return 0;
+            return;
         }
+        try (RocksKeyValueStore store = RocksKeyValueStore.open(Path.of(given.get(MON_DATA), "store.db"))) {
+            Config config = MonDaemon.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
+            serve(program, config, store, crashes, log, managers);
+        }
+        program.rethrow();
+        LOG.info("mon.{} stopped", name);
+    }
+
+    private static void serve(
+            DaemonOwner program,
+            Config config,
+            RocksKeyValueStore store,
+            CrashReporter crashes,
+            DaemonLogControl log,
+            ManagerProvider managers)
+            throws InterruptedException {
+        String name = config.name().id();
         EntityName managerName =
-                new EntityName(EntityType.MGR, given.ifSet(MGR_NAME).orElse(name));
-        RocksKeyValueStore store = RocksKeyValueStore.open(directory.resolve("store.db"));
-        Config config = MonDaemon.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
-        NettyReactor reactor = NettyReactor.start("mon", program::die);
+                new EntityName(EntityType.MGR, config.ifSet(MGR_NAME).orElse(name));
+        NettyReactor reactor = program.startReactor("mon");
+        // A manager stores nothing itself, and must close its servers even after the monitor's abort.
         NettyReactor managerReactor = NettyReactor.start("mgr", program::die);
+        CompletableFuture<MonToMgrInterface> manager = new CompletableFuture<>();
         CommitThread commits = new CommitThread(store, reactor, program::failed);
         RandomGenerator random = new SecureRandom();
 
-        MonDaemon.Env env = new MonDaemon.Env(
-                reactor,
-                random,
-                store,
-                commits,
-                messengers(reactor, random, config),
-                config,
-                metadata(),
-                managers.on(
-                        managerReactor,
-                        random,
-                        messengers(managerReactor, random, config),
-                        error -> crashes.record(managerName, error)));
         try {
-            MonDaemon daemon = DaemonMainRunner.on(reactor, () -> {
+            MonDaemon.Env env = new MonDaemon.Env(
+                    reactor,
+                    random,
+                    store,
+                    commits,
+                    messengers(reactor, random, config, program.heapBytes()),
+                    config,
+                    metadata(),
+                    (link, context) -> {
+                        manager.complete(managers.on(
+                                        managerReactor,
+                                        random,
+                                        messengers(managerReactor, random, config, program.heapBytes()),
+                                        error -> crashes.record(managerName, error))
+                                .create(link, context));
+                        return manager.join();
+                    });
+            MonDaemon daemon = DaemonOwner.on(reactor, () -> {
                 MonDaemon d = new MonDaemon(name, env);
                 d.whenOut(why -> program.failed(new StoreFailure(why)));
                 d.start();
@@ -168,24 +192,23 @@ public final class MonMain {
             LOG.info("mon.{} listens on {}", name, daemon.addrs());
             crashes.startPosting(() -> CompletableFuture.supplyAsync(() -> ownAccess(daemon, config), reactor)
                     .join());
-            AdminSocketService adminSocket = DaemonMainRunner.on(
+            AdminSocketService adminSocket = DaemonOwner.on(
                     reactor, () -> AdminSocketService.open(config, daemon.adminCommands(), reactor, log));
             program.awaitStop(config, reactor, managerReactor);
             adminSocket.close();
-            DaemonMainRunner.on(reactor, () -> {
+            DaemonOwner.on(reactor, () -> {
                 daemon.stop();
                 return daemon;
             });
             awaitManagerStop(managerReactor);
         } finally {
+            if (reactor.aborted().isDone() && manager.isDone()) {
+                manager.join().stop();
+            }
             commits.close();
             managerReactor.close();
-            reactor.close();
-            store.close();
+            program.end(reactor);
         }
-        program.rethrow();
-        LOG.info("mon.{} stopped", name);
-        return 0;
     }
 
     /** Returns the means to connect to a monitor as a client with the key {@code mon.}. Must run on its reactor. */
@@ -207,9 +230,10 @@ public final class MonMain {
         }
     }
 
-    private static MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, Config config) {
+    private static MessengerFactory messengers(
+            NettyReactor reactor, RandomGenerator random, Config config, long heapBytes) {
         return NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
-                .adjusted(o -> o.withHeap(Runtime.getRuntime().maxMemory()).withPorts(BindAddressPicker.ports(config)));
+                .adjusted(o -> o.withHeap(heapBytes).withPorts(BindAddressPicker.ports(config)));
     }
 
     /** Returns the properties of the monitor and its host, as {@code ceph mon metadata} shows them. */

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.RocksManifestCheck;
 import io.spirula.common.store.WalSyncMarker;
 import io.spirula.common.store.repair.DatabaseHistory;
+import io.spirula.common.store.rocks.RocksBackgroundThreads;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,7 @@ public final class RocksKeyValueStore implements KeyValueStore {
     private final WriteOptions synced;
     private final RocksDB db;
     private final WalSyncMarker mark;
+    private final RocksBackgroundThreads threads = new RocksBackgroundThreads();
 
     private RocksKeyValueStore(String where, Options options, RocksDB db, WalSyncMarker mark) {
         this.where = where;
@@ -131,7 +133,8 @@ public final class RocksKeyValueStore implements KeyValueStore {
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
-                .setWriteBufferSize(16 << 20)
+                .setWriteBufferSize(4 << 20)
+                .setMaxBackgroundJobs(RocksBackgroundThreads.JOBS)
                 // The version of the format is fixed, so that an older release of the library can open the store.
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig()
@@ -286,6 +289,7 @@ public final class RocksKeyValueStore implements KeyValueStore {
     public void close() {
         synced.close();
         db.close();
+        threads.close();
         options.close();
         try {
             mark.close();

@@ -10,13 +10,9 @@ import java.util.function.Consumer;
 
 /**
  * Allocates memory for the large shards that a primary encodes. It uses {@linkplain PooledBuffer pooled buffers}, which
- * can be written to sockets and disks without a copy. All OSDs of a process share the pool; sharing affects only their
- * speed.
+ * can be written to sockets and disks without a copy.
  */
 final class ShardBufferAllocator {
-    private static final DataBufferPool POOL =
-            DataBufferPool.of(Runtime.getRuntime().maxMemory() / 64);
-
     private ShardBufferAllocator() {}
 
     /**
@@ -24,7 +20,7 @@ final class ShardBufferAllocator {
      * it completely through its {@linkplain PooledBuffer#view view}.
      */
     static Bytes allocate(int length) {
-        Bytes lent = POOL.acquire(length);
+        Bytes lent = DataBufferPool.SHARED.acquire(length);
         return lent != null ? lent : Bytes.zeros(length);
     }
 
@@ -34,7 +30,8 @@ final class ShardBufferAllocator {
      */
     static ObjectChange forStore(ObjectChange change) {
         return change instanceof ObjectChange.Write write
-                ? new ObjectChange.Write(write.object(), write.offset(), ScatteredBytes.gather(write.data(), POOL))
+                ? new ObjectChange.Write(
+                        write.object(), write.offset(), ScatteredBytes.gather(write.data(), DataBufferPool.SHARED))
                 : change;
     }
 

@@ -11,6 +11,7 @@ import static io.spirula.common.config.OsdConf.OSD_CLIENT_MESSAGE_SIZE_CAP;
 import static io.spirula.common.config.OsdConf.OSD_COMMIT_DELAY_MAX;
 import static io.spirula.common.config.OsdConf.OSD_DATA;
 import static io.spirula.common.config.OsdConf.OSD_UUID;
+import static io.spirula.common.config.RecoveryConf.OSD_TARGET_PG_LOG_ENTRIES_PER_OSD;
 
 import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.DaemonLogControl;
@@ -25,6 +26,7 @@ import io.spirula.common.daemon.BindAddressPicker;
 import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
+import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.daemon.StartupConfigFetcher;
@@ -79,11 +81,16 @@ import org.slf4j.LoggerFactory;
  * OSD. Without these options, the OSD runs in the foreground until SIGTERM.
  */
 public final class OsdMain {
+    /** The exceptions that an operator can act on, and that are no crashes. */
+    public static final Set<Class<? extends RuntimeException>> USER_ERRORS =
+            Set.of(OsdException.class, StoreException.class);
+
     private static final Logger LOG = LoggerFactory.getLogger(OsdMain.class);
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap");
     private static final String FSCK = "--fsck";
     private static final String STORE_KIND = "type";
     private static final long LEAVE_SECONDS = 8;
+    private static final long HEAP_BYTES_PER_LOG_ENTRY = 1024;
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
 
     /** The number of times that a process rebuilds its database. A disk that damages it more often is failing. */
@@ -92,7 +99,7 @@ public final class OsdMain {
     /** The longest wait of an OSD that keeps failing. Each return also takes back the data that has moved away. */
     private static final Duration RESTART_DELAY_MAX = Duration.ofDays(30);
 
-    private final DaemonMainRunner program;
+    private final DaemonOwner program;
     private final DaemonCommandLine options;
     private final Config config;
     private final OsdSettings settings;
@@ -101,14 +108,22 @@ public final class OsdMain {
     private final OsdMemoryBudget memory;
     private int rebuilds;
 
-    private OsdMain(DaemonMainRunner program, DaemonCommandLine options) {
+    private OsdMain(DaemonOwner program, DaemonCommandLine options) {
         this.program = program;
         this.options = options;
-        config = options.config();
+        config = withLogBudget(options.config(), program.heapBytes());
         dataDir = Path.of(config.get(OSD_DATA));
         disk = dataDir.resolve("store");
         settings = OsdSettings.of(config, HostName.brief(), Map.of());
         memory = OsdMemoryBudget.read(config, dataDir);
+    }
+
+    /** Shortens the default PG logs if they would fill a small heap. */
+    private static Config withLogBudget(Config config, long heapBytes) {
+        long entries = heapBytes / HEAP_BYTES_PER_LOG_ENTRY;
+        return entries >= OSD_TARGET_PG_LOG_ENTRIES_PER_OSD.defaultValue()
+                ? config
+                : config.withDefaults(Map.of(OSD_TARGET_PG_LOG_ENTRIES_PER_OSD.name(), Long.toString(entries)));
     }
 
     /** Returns the settings with the metadata of this host and the store. */
@@ -137,7 +152,7 @@ public final class OsdMain {
 
     /** Runs the program and returns the exit code. */
     public static int run(List<String> args, DaemonLogControl log) {
-        DaemonMainRunner program = new DaemonMainRunner("ceph-osd", Set.of(OsdException.class, StoreException.class));
+        DaemonMainRunner program = new DaemonMainRunner("ceph-osd", USER_ERRORS);
         return program.run(() -> {
             List<String> usual = args.stream().filter(a -> !a.equals(FSCK)).toList();
             OsdMain main =
@@ -145,8 +160,38 @@ public final class OsdMain {
             if (usual.size() < args.size()) {
                 return main.checkStore();
             }
-            return main.options.mkfs() ? main.makeStore() : main.serve(log);
+            if (main.options.mkfs()) {
+                return main.makeStore();
+            }
+            program.installSignalHandlers(log);
+            return main.serve(log);
         });
+    }
+
+    /** Creates the store of an OSD, as {@code --mkfs} does. */
+    public static void mkfs(DaemonOwner owner, Config config) throws InterruptedException {
+        new OsdMain(owner, new DaemonCommandLine(config, true, Map.of())).makeStore();
+    }
+
+    /** Runs an OSD until its owner stops it. Throws the reason if the OSD fails. */
+    public static void host(DaemonOwner owner, Config config, DaemonLogControl log) throws InterruptedException {
+        new OsdMain(owner, new DaemonCommandLine(config, false, Map.of())).serve(log);
+    }
+
+    /**
+     * Returns the epoch of the newest OSD map in the directory of a stopped OSD. Writes nothing.
+     *
+     * @throws StoreException if the store cannot be read
+     */
+    public static int newestMap(Path directory) throws InterruptedException {
+        try (NettyReactor reactor = NettyReactor.start("osd-offline")) {
+            return DaemonOwner.on(reactor, () -> {
+                try (ObjectStore store = RocksExtentStoreFactory.openReadOnly(
+                        directory.resolve("store"), StoreOptions.DEFAULT, reactor, LOG::warn)) {
+                    return OsdMetaStore.open(store).newest();
+                }
+            });
+        }
     }
 
     private Uuid clusterFsid() {
@@ -252,7 +297,7 @@ public final class OsdMain {
                 program.failed(why);
                 durable.countDown();
             });
-            DaemonMainRunner.on(reactor, () -> {
+            DaemonOwner.on(reactor, () -> {
                 OsdDaemon.makeStore(store, cluster, settings.whoami(), fsid, durable::countDown);
                 return store;
             });
@@ -286,7 +331,6 @@ public final class OsdMain {
         if (!Files.isDirectory(dataDir)) {
             throw new OsdException("there is no OSD in " + dataDir + ": make one with --mkfs");
         }
-        program.installSignalHandlers(log);
         program.recordCrashes(config, OSD_DATA)
                 .startPosting(() -> new CrashReporter.MonitorAccess(config, keyring(), monitors()));
         if (!program.awaitRestartDelay(RESTART_DELAY_MAX)) {
@@ -359,11 +403,11 @@ public final class OsdMain {
     private void runDaemon(DaemonLogControl log) throws InterruptedException {
         Keyring keyring = keyring();
         List<MonInfo> monitors = monitors();
-        NettyReactor reactor = NettyReactor.start("osd", this::broken);
+        NettyReactor reactor = program.startReactor("osd", this::broken);
         try {
             ObjectStore store = isMemoryStore() ? memory(reactor) : openWithoutOrphanedSpace(reactor);
             try {
-                DaemonMainRunner.on(reactor, () -> {
+                DaemonOwner.on(reactor, () -> {
                     OsdMetaStore.open(store).check(options.fsid(), settings.whoami());
                     return store;
                 });
@@ -373,16 +417,15 @@ public final class OsdMain {
                     program.joining();
                     runOn(store, reactor, central, keyring, monitors, log);
                 }
-            } catch (StoreException e) {
+            } catch (RuntimeException e) {
                 program.failed(e);
             }
             if (!program.hasFailed()) {
                 close(reactor, store);
-            } else if (leadsToRebuild(program.failure())) {
-                reactor.close(); // first, because its remaining tasks use the store
-                if (reactor.awaitTermination(Duration.ofSeconds(LEAVE_SECONDS))) {
-                    store.close();
-                }
+            } else if (store instanceof ExtentStore files
+                    && (program.outlivesDaemon() || leadsToRebuild(program.failure()))) {
+                program.end(reactor); // first, because its remaining tasks use the store
+                files.abandon();
             }
         } finally {
             reactor.close();
@@ -410,14 +453,13 @@ public final class OsdMain {
             OsdMemoryBudget.follow(placed, dataDir);
             RandomGenerator random = new SecureRandom();
             PortRange ports = BindAddressPicker.ports(placed);
-            DataBufferPool buffers = DataBufferPool.create();
             OsdDaemon.OsdDependencies env = new OsdDaemon.OsdDependencies(
                     withMetadata(placed, device, metrics),
                     reactor,
                     random,
                     store,
                     NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
-                            .adjusted(o -> o.withPorts(ports).withLentData(buffers)),
+                            .adjusted(o -> o.withPorts(ports).withLentData(DataBufferPool.SHARED)),
                     clients(placed),
                     monitors,
                     MonClientSettings.of(placed),
@@ -438,7 +480,7 @@ public final class OsdMain {
             MetricsEndpoint metrics,
             DaemonLogControl log)
             throws InterruptedException {
-        OsdDaemon daemon = DaemonMainRunner.on(reactor, () -> {
+        OsdDaemon daemon = DaemonOwner.on(reactor, () -> {
             OsdDaemon d = new OsdDaemon(env);
             d.setLoadAverage(HostMetadata::loadPerProcessor);
             d.start();
@@ -446,8 +488,8 @@ public final class OsdMain {
         });
         Labels labels = Labels.of("ceph_daemon", "osd." + settings.whoami());
         metrics.setSource(MetricsEndpoint.counters(reactor, daemon.counters(), labels));
-        AdminSocketService adminSocket = DaemonMainRunner.on(
-                reactor, () -> AdminSocketService.open(placed, daemon.commandTable(), reactor, log));
+        AdminSocketService adminSocket =
+                DaemonOwner.on(reactor, () -> AdminSocketService.open(placed, daemon.commandTable(), reactor, log));
         program.awaitStop(placed, reactor);
         adminSocket.close();
         CountDownLatch left = new CountDownLatch(1);
@@ -467,7 +509,8 @@ public final class OsdMain {
 
     private StoreOptions limits() {
         long bytes = config.get(BLUESTORE_BLOCK_SIZE);
-        StoreOptions limits = StoreOptions.of(memory);
+        StoreOptions limits =
+                memory.bytes() > 0 ? StoreOptions.of(memory) : StoreOptions.within(program.heapBytes() / 4 * 3);
         double delay = config.get(OSD_COMMIT_DELAY_MAX);
         limits = limits.withCommitDelayNanos(Math.round(delay * 1e9));
         return bytes <= 0 ? limits : limits.withBlockBytes(bytes);
@@ -480,7 +523,7 @@ public final class OsdMain {
         }
         StoreOptions rocks = limits();
         try {
-            return DaemonMainRunner.on(
+            return DaemonOwner.on(
                     reactor,
                     () -> RocksExtentStoreFactory.open(disk, rocks, reactor, why -> failed.accept(withAdvice(why))));
         } catch (StoreException e) {
@@ -513,7 +556,7 @@ public final class OsdMain {
     }
 
     private static void close(NettyReactor reactor, ObjectStore store) throws InterruptedException {
-        DaemonMainRunner.on(reactor, () -> {
+        DaemonOwner.on(reactor, () -> {
             store.close();
             return store;
         });
@@ -522,7 +565,7 @@ public final class OsdMain {
     private ObjectStore memory(NettyReactor reactor) throws InterruptedException {
         Uuid cluster = clusterFsid();
         Uuid fsid = storedFsid();
-        return DaemonMainRunner.on(reactor, () -> {
+        return DaemonOwner.on(reactor, () -> {
             MemoryStore store = new MemoryStore(reactor);
             OsdDaemon.makeStore(store, cluster, settings.whoami(), fsid, () -> {});
             return store;
@@ -543,8 +586,7 @@ public final class OsdMain {
 
     /** Returns the messenger options for clients, with the limits for requests held in memory. */
     private MessengerOptions clients(Config config) {
-        MessengerOptions options =
-                MessengerOptions.osd().withHeap(Runtime.getRuntime().maxMemory());
+        MessengerOptions options = MessengerOptions.osd().withHeap(program.heapBytes());
         long bytes = config.ifSet(OSD_CLIENT_MESSAGE_SIZE_CAP).orElse(memory.requestBytes(options.heldBytesMax()));
         long messages = config.get(OSD_CLIENT_MESSAGE_CAP);
         return options.withHeldMax(bytes, (int) Math.min(Integer.MAX_VALUE, messages));

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * @param certificates the PEM file with the certificate chain; null for connections without TLS
  * @param key the PEM file with the private key, which may be the same file
  */
-record FrontendEndpoint(
+public record FrontendEndpoint(
         InetSocketAddress address,
         @Nullable File certificates,
         @Nullable File key) {
@@ -29,7 +29,7 @@ record FrontendEndpoint(
      * Parses the option {@code rgw_frontends}, such as {@code beast port=7480 ssl_port=7443 ssl_certificate=FILE}.
      * Throws ConfigException with a message for the user.
      */
-    static List<FrontendEndpoint> parse(String option) {
+    public static List<FrontendEndpoint> parse(String option) {
         List<FrontendEndpoint> all = new ArrayList<>();
         List<InetSocketAddress> secure = new ArrayList<>();
         File certificates = null;
@@ -70,8 +70,7 @@ record FrontendEndpoint(
     }
 
     /** Reads the certificate and its key. Returns null for an endpoint without TLS. */
-    @Nullable
-    TlsCertificate readCertificate() throws IOException {
+    public @Nullable TlsCertificate readCertificate() throws IOException {
         return certificates == null || key == null ? null : TlsCertificate.read(certificates, key);
     }
 

@@ -95,15 +95,16 @@ public final class GatewayServer implements AutoCloseable {
             List<GatewayReactor> reactors,
             MultisiteAgent site,
             PeerZoneHttpClient otherZones,
-            GatewaySettings settings) {
+            GatewaySettings settings,
+            long heapBytes) {
         this.reactor = reactors.getFirst().reactor();
         this.site = site;
         this.otherZones = otherZones;
         this.gateway = site.gateway();
         options = settings.service();
         workers = new WorkerThreads(reactor);
-        connections = new ConnectionAdmission(limits(), reactor.clock());
-        gateway.shareHeap(reactors.size());
+        connections = new ConnectionAdmission(limits(heapBytes), reactor.clock());
+        gateway.shareHeap(heapBytes, reactors.size());
         addressing = new RequestTargetParser(settings.domains(), settings.websites());
         service = new S3Service(
                 gateway, reactor, authenticator(gateway), addressing, settings.service(), GatewayServer::cpuNanos);
@@ -147,11 +148,11 @@ public final class GatewayServer implements AutoCloseable {
         }
     }
 
-    private static HttpFrontend.Limits limits() {
+    private static HttpFrontend.Limits limits(long heapBytes) {
         long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
-        return HttpFrontend.Limits.of(Runtime.getRuntime().maxMemory(), descriptors);
+        return HttpFrontend.Limits.of(heapBytes, descriptors);
     }
 
     /** Adds counters that upstream Ceph lacks. */
@@ -218,13 +219,19 @@ public final class GatewayServer implements AutoCloseable {
     /** Opens a gateway whose objects, rules and credentials have a clock of their own. */
     public static CompletableFuture<GatewayServer> open(
             List<GatewayReactor> reactors, GatewaySettings settings, Clock clock) {
+        return open(reactors, settings, clock, Runtime.getRuntime().maxMemory());
+    }
+
+    /** Opens a gateway that may use only {@code heapBytes} of the heap. */
+    static CompletableFuture<GatewayServer> open(
+            List<GatewayReactor> reactors, GatewaySettings settings, Clock clock, long heapBytes) {
         NettyReactor reactor = reactors.getFirst().reactor();
         GatewayStore store = reactors.getFirst().store();
         PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, settings.verifyZones());
         return GatewayStorageLayer.open(
                         store, clock, new SecureRandom(), settings.garbageDelay(), settings.encryption())
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))
-                .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings));
+                .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings, heapBytes));
     }
 
     /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */
@@ -333,10 +340,14 @@ public final class GatewayServer implements AutoCloseable {
         if (console != null) {
             console.close();
         }
-        frontends.forEach(HttpFrontend::close);
-        reactor.execute(kafka::close);
-        site.close();
-        otherZones.close();
+        if (reactor.aborted().isDone()) { // Its sockets are closed, and it runs no more tasks.
+            kafka.close();
+        } else {
+            frontends.forEach(HttpFrontend::close);
+            reactor.execute(kafka::close);
+            site.close();
+            otherZones.close();
+        }
         workers.close();
     }
 }

@@ -10,19 +10,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the user {@code admin} when a gateway first starts, if the gateway is standalone or was given keys on its
+ * Creates the user {@code admin} when a gateway first starts, if the gateway has a root or was given keys on its
  * command line.
  *
- * @param standalone whether the gateway stores its data in a local directory. The user is then its root: it may use all
- *     buckets, and has all admin capabilities.
+ * @param isRoot whether the user may use all buckets and has all admin capabilities, as in a standalone gateway and in
+ *     {@code spirula server}
  */
-record InitialAdminUser(GatewayStorageLayer gateway, boolean standalone) {
+record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
     private static final String ID = User.FIRST;
 
     /**
-     * Creates or updates the admin user, and returns its key: the given one, else the stored one, else a new one. In a
-     * standalone gateway, a new access key replaces all others, so that a leaked key stops working. On a cluster the
-     * others stay, because other gateways may have been given them.
+     * Creates or updates the admin user, and returns its key: the given one, else the stored one, else a new one. A new
+     * access key of a root replaces all others, so that a leaked key stops working. Otherwise the others stay, because
+     * other gateways may have been given them.
      */
     CompletableFuture<User.AccessKey> find(User.@Nullable AccessKey given) {
         return gateway.users().find(ID).thenCompose(before -> {
@@ -31,7 +31,7 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean standalone) {
             }
             User.AccessKey key = given != null ? given : gateway.newAccessKey();
             User after = (before == null ? newUser() : before).withKey(key);
-            if (standalone && before != null && before.key(key.accessKey()) == null) {
+            if (isRoot && before != null && before.key(key.accessKey()) == null) {
                 after = after.withKeys(List.of(key));
             }
             if (after.equals(before)) { // The gateway also starts while its store refuses writes.
@@ -55,7 +55,7 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean standalone) {
 
     private User newUser() {
         User user = new User(ID, "Administrator").withSetting(UserSettingNames.INCARNATION, gateway.uniqueName());
-        return standalone
+        return isRoot
                 ? UserCaps.withAll(user)
                         .withSetting(UserSettingNames.ADMIN, "true")
                         .withSetting(UserSettingNames.LISTS_ALL_BUCKETS, "true")

@@ -25,6 +25,7 @@ import io.spirula.common.config.SystemNameService;
 import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
+import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.maps.mon.MonInfo;
@@ -63,6 +64,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,6 +75,10 @@ import org.slf4j.LoggerFactory;
  * SIGTERM.
  */
 public final class RgwMain {
+    /** The exceptions that an operator can act on, and that are no crashes. */
+    public static final Set<Class<? extends RuntimeException>> USER_ERRORS =
+            Set.of(StoreException.class, RadosException.class);
+
     private static final Logger LOG = LoggerFactory.getLogger(RgwMain.class);
     private static final String STANDALONE = "--standalone";
     private static final String IF_EMPTY = "--if-empty";
@@ -94,18 +100,34 @@ public final class RgwMain {
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
-    private final DaemonMainRunner program;
+    private final DaemonOwner program;
     private final DaemonCommandLine options;
     private final Config config;
     private final DaemonLogControl log;
     private final StandaloneAdministration administration;
+    private final boolean hasRoot;
+    private final Consumer<Started> started;
     private final List<NettyReactor> reactors = new ArrayList<>();
 
+    /**
+     * A gateway that has begun to listen.
+     *
+     * @param console the URL of its own console, if it has one
+     * @param key the first user's key, if this gateway manages that user
+     * @param isKeyNew whether this start has generated the key
+     */
+    public record Started(
+            List<String> urls, @Nullable String console, User.@Nullable AccessKey key, boolean isKeyNew) {}
+
     private RgwMain(
-            DaemonMainRunner program,
+            DaemonOwner program,
             DaemonCommandLine options,
             DaemonLogControl log,
-            StandaloneAdministration administration) {
+            StandaloneAdministration administration,
+            boolean hasRoot,
+            Consumer<Started> started) {
+        this.hasRoot = hasRoot;
+        this.started = started;
         this.administration = administration;
         this.log = log;
         this.program = program;
@@ -119,8 +141,56 @@ public final class RgwMain {
 
     /** Runs the program and returns its exit code. */
     public static int run(List<String> args, DaemonLogControl log, StandaloneAdministration administration) {
-        DaemonMainRunner program = new DaemonMainRunner("radosgw", Set.of(StoreException.class, RadosException.class));
-        return program.run(() -> new RgwMain(program, parse(args), log, administration).serve());
+        DaemonMainRunner program = new DaemonMainRunner("radosgw", USER_ERRORS);
+        return program.run(() -> {
+            DaemonCommandLine options = parse(args);
+            program.installSignalHandlers(log);
+            return new RgwMain(
+                            program,
+                            options,
+                            log,
+                            administration,
+                            options.values().containsKey(STANDALONE),
+                            RgwMain::print)
+                    .serve();
+        });
+    }
+
+    /**
+     * Runs a gateway on a cluster until its owner stops it. Throws the reason if the gateway fails.
+     *
+     * @param hasRoot whether it manages the first user as a root, as a standalone gateway does
+     * @param rootKey the first user's key; null to keep the stored one, or to generate one for a root
+     * @param started is called when the gateway listens
+     */
+    public static void host(
+            DaemonOwner owner,
+            Config config,
+            boolean hasRoot,
+            User.@Nullable AccessKey rootKey,
+            DaemonLogControl log,
+            Consumer<Started> started)
+            throws InterruptedException {
+        var options = new DaemonCommandLine(config, false, Map.of());
+        RgwMain main = new RgwMain(owner, options, log, StandaloneAdministration.NONE, hasRoot, started);
+        AdminSocketService.observeLogLevels(config, log);
+        main.serveCluster(main.endpoints(), rootKey);
+        main.reactors.forEach(NettyReactor::close);
+        owner.rethrow();
+    }
+
+    private static void print(Started gateway) {
+        User.AccessKey key = gateway.key;
+        if (key != null) {
+            System.out.println("S3 endpoint  " + String.join(" ", gateway.urls));
+            if (gateway.console != null) {
+                System.out.println("console      " + gateway.console);
+            }
+            System.out.println("access key   " + key.accessKey());
+            if (gateway.isKeyNew) { // The output often goes to the log of a service or a container.
+                System.out.println("secret key   " + key.secretKey());
+            }
+        }
     }
 
     private static DaemonCommandLine parse(List<String> args) {
@@ -136,7 +206,6 @@ public final class RgwMain {
     }
 
     private int serve() throws InterruptedException {
-        program.installSignalHandlers(log);
         AdminSocketService.observeLogLevels(config, log);
         List<FrontendEndpoint> endpoints = endpoints();
         User.AccessKey given = givenKey();
@@ -153,13 +222,12 @@ public final class RgwMain {
     }
 
     private NettyReactor newReactor() {
-        reactors.add(NettyReactor.start(reactors.isEmpty() ? "rgw" : "rgw" + reactors.size(), program::die));
+        reactors.add(program.startReactor(reactors.isEmpty() ? "rgw" : "rgw" + reactors.size()));
         return reactors.getLast();
     }
 
     private int wantedReactors() {
-        Runtime jvm = Runtime.getRuntime();
-        return GatewaySettings.reactors(config, jvm.availableProcessors(), jvm.maxMemory());
+        return GatewaySettings.reactors(config, Runtime.getRuntime().availableProcessors(), program.heapBytes());
     }
 
     private void serveDirectory(Path directory, List<FrontendEndpoint> endpoints, User.@Nullable AccessKey given)
@@ -187,7 +255,7 @@ public final class RgwMain {
     private void serveCluster(List<FrontendEndpoint> local, User.@Nullable AccessKey given)
             throws InterruptedException {
         program.recordCrashes(config, null).startPosting(this::monitorAccess);
-        DataBufferPool buffers = DataBufferPool.create();
+        DataBufferPool buffers = DataBufferPool.SHARED;
         List<Rados> clients = new ArrayList<>();
         List<GatewayReactor> all = new ArrayList<>();
         try {
@@ -206,8 +274,10 @@ public final class RgwMain {
             boolean isCentral = config.centralValues().containsKey(RGW_FRONTENDS.name());
             serve(all, clients.getFirst(), isCentral ? endpoints() : local, given);
         } finally {
-            all.forEach(each -> each.store().close());
-            clients.forEach(Rados::close);
+            if (!program.hasFailed()) { // Otherwise they have ended with their reactors.
+                all.forEach(each -> each.store().close());
+                clients.forEach(Rados::close);
+            }
         }
     }
 
@@ -289,7 +359,8 @@ public final class RgwMain {
         GatewayStore store = all.getFirst().store();
         boolean standalone = rados == null;
         try (OpsLogWriter opsLog = openOpsLog();
-                GatewayServer gateway = await(GatewayServer.open(all, GatewaySettings.of(config, standalone, opsLog)));
+                GatewayServer gateway = await(GatewayServer.open(
+                        all, GatewaySettings.of(config, standalone, opsLog), reactor.clock(), program.heapBytes()));
                 MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
                 AdminSocketService unusedSocket = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
@@ -306,12 +377,12 @@ public final class RgwMain {
                 BackgroundTasks tasks = gateway.objects().background();
                 new SyncStatusReporter(reactor, rados, gateway.site(), indexes, tasks, description()).start();
             }
-            InitialAdminUser first = new InitialAdminUser(gateway.objects(), standalone);
-            boolean generates = standalone && given == null && !await(first.hasKey());
+            InitialAdminUser first = new InitialAdminUser(gateway.objects(), hasRoot);
+            boolean generates = hasRoot && given == null && !await(first.hasKey());
             // Clients that wait for the port can use the key as soon as it is open.
             // In a zone that is not the master, the users are those of the master.
             User.AccessKey key =
-                    (standalone || given != null) && gateway.site().membership().isMaster()
+                    (hasRoot || given != null) && gateway.site().membership().isMaster()
                             ? await(first.find(given))
                             : null;
             List<String> urls = new ArrayList<>();
@@ -321,17 +392,9 @@ public final class RgwMain {
             String console = serveConsole(gateway, endpoints, urls);
             LOG.info("reactors: {}, connection limit: {}", all.size(), gateway.maxConnections());
             LOG.info("serving S3 on {}", String.join(" ", urls));
-            if (key != null) {
-                System.out.println("S3 endpoint  " + String.join(" ", urls));
-                if (console != null) {
-                    System.out.println("console      " + console);
-                }
-                System.out.println("access key   " + key.accessKey());
-                if (generates) { // The output often goes to the log of a service or a container.
-                    System.out.println("secret key   " + key.secretKey());
-                }
-            }
+            started.accept(new Started(urls, console, key, generates));
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
+            program.rethrow();
             await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor));
         }
     }
@@ -344,7 +407,7 @@ public final class RgwMain {
         }
         CommandTable commands = new CommandTable();
         new AdminCommands(config, gateway.counters()).register(commands);
-        return DaemonMainRunner.on(reactor, () -> AdminSocketService.open(config, commands, reactor, log));
+        return DaemonOwner.on(reactor, () -> AdminSocketService.open(config, commands, reactor, log));
     }
 
     /**

@@ -27,7 +27,7 @@ public final class RootKey {
      *
      * @throws ConfigException if only a half of the key is set, or a file cannot be read
      */
-    static User.@Nullable AccessKey in(Map<String, String> environment) {
+    public static User.@Nullable AccessKey in(Map<String, String> environment) {
         for (List<String> names : VARIABLES) {
             User.AccessKey key = of(
                     value(environment, names.getFirst()),
@@ -46,7 +46,7 @@ public final class RootKey {
      * @param source the names of both options or variables, for errors
      * @throws ConfigException if a half is missing or empty
      */
-    static User.@Nullable AccessKey of(@Nullable String accessKey, @Nullable String secretKey, String source) {
+    public static User.@Nullable AccessKey of(@Nullable String accessKey, @Nullable String secretKey, String source) {
         if (accessKey == null && secretKey == null) {
             return null;
         }

@@ -93,6 +93,7 @@ public final class GatewayStorageLayer {
     private final AccessDeniedLog denials;
     private final Map<String, String> global;
     private volatile int reactors;
+    private volatile long gatewayHeapBytes;
 
     private volatile String region = REGION;
 
@@ -116,6 +117,7 @@ public final class GatewayStorageLayer {
         this.toMain = toMain;
         this.queues = main == null ? new RowUpdateQueues() : main.queues.through(toMain);
         this.reactors = main == null ? 1 : main.reactors;
+        this.gatewayHeapBytes = main == null ? Runtime.getRuntime().maxMemory() : main.gatewayHeapBytes;
         this.data = new ObjectDataContext(
                 store,
                 StorageClassPlacement.of(global),
@@ -167,10 +169,9 @@ public final class GatewayStorageLayer {
                         store, clock, random, garbageDelay, encryption, global, null, ReactorLink.NONE));
     }
 
-    /**
-     * Lowers this instance's share of the heap, because the gateway has several reactors. Must precede all requests.
-     */
-    public void shareHeap(int count) {
+    /** Divides the gateway's {@code bytes} of the heap among {@code count} reactors. Must precede all requests. */
+    public void shareHeap(long bytes, int count) {
+        gatewayHeapBytes = bytes;
         reactors = count;
         StreamMemoryBudget memory = new StreamMemoryBudget(heapBytes() / HEAP_PER_UPLOADS);
         data = new ObjectDataContext(store, data.placement(), memory, data.workers(), data.background());
@@ -178,7 +179,7 @@ public final class GatewayStorageLayer {
 
     /** Returns the bytes of the heap from which this reactor's budgets and caches are derived. */
     public long heapBytes() {
-        return Runtime.getRuntime().maxMemory() / reactors;
+        return gatewayHeapBytes / reactors;
     }
 
     /** Returns whether the store {@linkplain GatewayStore#isLocal is on this machine}. */
@@ -200,7 +201,7 @@ public final class GatewayStorageLayer {
 
     /** Turns on the cache of users, buckets and settings. Short-lived tools leave it off. */
     public void enableCache() {
-        root.enableCache(CACHE_BYTES / reactors);
+        root.enableCache(Math.min(CACHE_BYTES, gatewayHeapBytes / 8) / reactors);
     }
 
     /** Computes the MD5 of large uploads on these workers from now on, instead of on the reactor. */

@@ -20,6 +20,13 @@ public record EntityAuth(CryptoKey key, SortedMap<String, String> caps) {
     public static final Map<String, String> OSD_CAPS =
             Map.of("mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *");
 
+    /** The caps of a metadata server. */
+    public static final Map<String, String> MDS_CAPS =
+            Map.of("mds", "allow", "mgr", "allow profile mds", "mon", "allow profile mds", "osd", "allow rwx");
+
+    /** The caps of an S3 gateway. */
+    public static final Map<String, String> RGW_CAPS = Map.of("mgr", "allow rw", "mon", "allow rw", "osd", "allow rwx");
+
     public EntityAuth {
         caps = Collections.unmodifiableSortedMap(new TreeMap<>(caps));
     }

@@ -13,6 +13,9 @@ public final class DataBufferPool {
     /** An empty pool, for messengers that receive all data into the heap. */
     public static final DataBufferPool NONE = new DataBufferPool(List.of());
 
+    /** The pool of all daemons in this process. Sharing affects only their speed, because nobody waits for a buffer. */
+    public static final DataBufferPool SHARED = of(Runtime.getRuntime().maxMemory() / 12);
+
     /**
      * The size in bytes up to which data is copied instead of pooled, because a copy is cheaper than a separate system
      * call.
@@ -43,9 +46,9 @@ public final class DataBufferPool {
                 new SizeClass(4 << 20, limitBytes / 2)));
     }
 
-    /** Returns a new buffer pool limited to a sixteenth of the maximum heap size. */
-    public static DataBufferPool create() {
-        return of(Runtime.getRuntime().maxMemory() / 16);
+    /** Leaves the memory of each size to the garbage collector, unless one of its buffers is in use. */
+    public void trim() {
+        sizes.forEach(SizeClass::trim);
     }
 
     /**
@@ -68,23 +71,31 @@ public final class DataBufferPool {
     private static final class SizeClass {
         private final int bytes;
         private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
-        private long unallocatedBytes;
+        private final long limitBytes;
+        private long allocatedBytes;
 
         SizeClass(int bytes, long limitBytes) {
             this.bytes = bytes;
-            unallocatedBytes = limitBytes;
+            this.limitBytes = limitBytes;
         }
 
         synchronized @Nullable ByteBuffer take() {
-            if (!free.isEmpty() || unallocatedBytes <= 0) {
+            if (!free.isEmpty() || allocatedBytes >= limitBytes) {
                 return free.pollFirst();
             }
             ByteBuffer slab = ByteBuffer.allocateDirect(SLAB_BYTES + ALIGNMENT).alignedSlice(ALIGNMENT);
-            unallocatedBytes -= SLAB_BYTES;
+            allocatedBytes += SLAB_BYTES;
             for (int at = 0; at < SLAB_BYTES; at += bytes) {
                 free.add(slab.slice(at, bytes));
             }
             return free.pollFirst();
+        }
+
+        synchronized void trim() {
+            if ((long) free.size() * bytes == allocatedBytes) {
+                free.clear();
+                allocatedBytes = 0;
+            }
         }
 
         synchronized void giveBack(ByteBuffer buffer) {

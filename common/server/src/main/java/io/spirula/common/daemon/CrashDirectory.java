@@ -119,8 +119,11 @@ final class CrashDirectory {
 
     private void deleteOwnFile() throws IOException {
         if (ownChannel != null) {
-            Files.deleteIfExists(ownFile);
-            ownChannel.close();
+            try {
+                Files.deleteIfExists(ownFile);
+            } finally {
+                ownChannel.close(); // An open file would keep a failed disk from being unmounted.
+            }
         }
     }
 

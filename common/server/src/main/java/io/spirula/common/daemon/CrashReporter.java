@@ -122,22 +122,21 @@ public final class CrashReporter {
         try (NettyReactor reactor = NettyReactor.start("crash-post", e -> LOG.warn("cannot post a crash report", e))) {
             // As a client, so that the monitors do not take the session for the daemon's own.
             EntityId self = new EntityId(EntityType.CLIENT, -1);
-            TemporaryMonSession session = DaemonMainRunner.on(
+            TemporaryMonSession session = DaemonOwner.on(
                     reactor,
                     () -> new TemporaryMonSession(
                             reactor, to.config, self, to.keyring, to.monitors, new MonClientListener() {}));
             try {
-                MonClient client = DaemonMainRunner.on(reactor, session::start);
-                DaemonMainRunner.on(reactor, () -> client.authenticated(TIMEOUT))
-                        .get();
+                MonClient client = DaemonOwner.on(reactor, session::start);
+                DaemonOwner.on(reactor, () -> client.authenticated(TIMEOUT)).get();
                 for (Path report : reports) {
                     post(
                             report,
-                            json -> DaemonMainRunner.on(reactor, () -> client.command(POST, json, TIMEOUT))
+                            json -> DaemonOwner.on(reactor, () -> client.command(POST, json, TIMEOUT))
                                     .get());
                 }
             } finally {
-                DaemonMainRunner.on(reactor, () -> {
+                DaemonOwner.on(reactor, () -> {
                     session.close();
                     return session;
                 });

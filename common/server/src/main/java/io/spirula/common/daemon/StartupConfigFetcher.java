@@ -27,13 +27,12 @@ public final class StartupConfigFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(StartupConfigFetcher.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final DaemonMainRunner program;
+    private final DaemonOwner program;
     private final NettyReactor reactor;
     private final Keyring keyring;
     private final List<MonInfo> monitors;
 
-    public StartupConfigFetcher(
-            DaemonMainRunner program, NettyReactor reactor, Keyring keyring, List<MonInfo> monitors) {
+    public StartupConfigFetcher(DaemonOwner program, NettyReactor reactor, Keyring keyring, List<MonInfo> monitors) {
         this.program = program;
         this.reactor = reactor;
         this.keyring = keyring;
@@ -46,7 +45,7 @@ public final class StartupConfigFetcher {
      */
     public @Nullable Config addTo(Config local, EntityId self) throws InterruptedException {
         LOG.info("{} asks the monitors for its options", local.name());
-        FetchSession session = DaemonMainRunner.on(reactor, () -> new FetchSession(local, self));
+        FetchSession session = DaemonOwner.on(reactor, () -> new FetchSession(local, self));
         reactor.execute(session::start);
         boolean arrived = program.await(session.options);
         reactor.execute(session::close);

@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records the sequence number up to which a database's write-ahead log was durable at its last sync. If the log is
@@ -23,16 +22,7 @@ public final class WalSyncMarker implements AutoCloseable {
 
     private final FileChannel file;
     private final ByteBuffer record = ByteBuffer.allocate(LENGTH);
-    private @Nullable ByteBuffer mapped;
     private long noted;
-
-    /**
-     * Memory-maps the first bytes of the file in which a {@link WalSyncMarker} stores its sequence number. The
-     * implementation must unmap them after the marker is closed.
-     */
-    public interface FileMemoryMapper {
-        ByteBuffer map(FileChannel file, int length) throws IOException;
-    }
 
     private WalSyncMarker(FileChannel file) throws IOException {
         this.file = file;
@@ -85,10 +75,9 @@ public final class WalSyncMarker implements AutoCloseable {
         }
     }
 
-    /** Memory-maps the marker file, so that {@link #note} needs no system call. */
-    public void map(FileMemoryMapper mapper) throws IOException {
-        store(noted); // The file gets its space here, where a full disk is an ordinary error.
-        mapped = mapper.map(file, LENGTH);
+    /** Gives the file its space now, so that {@link #note} also works on a full disk. */
+    public void allocate() throws IOException {
+        store(noted);
     }
 
     private void store(long sequence) throws IOException {
@@ -96,15 +85,8 @@ public final class WalSyncMarker implements AutoCloseable {
                 .putLong(sequence)
                 .putInt(Crc32c.of(-1, record.array(), 0, 8))
                 .flip();
-        if (mapped == null) {
-            file.write(record, 0);
-        } else {
-            try {
-                mapped.put(0, record.array());
-            } catch (InternalError e) { // SIGBUS. A file system that copies on write needs space even for this.
-                throw new IOException("the file '" + FILE + "' cannot be written; its disk may be full or failing", e);
-            }
-        }
+        // A mapping would save the system call, but its page fault on a hanging disk would stop all threads of the JVM.
+        file.write(record, 0);
         noted = sequence;
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +27,11 @@ public final class BlockIo {
     /** The size in bytes of the buffers for small reads and writes, which are the most frequent ones. */
     public static final int SMALL_BUFFER = 128 << 10;
 
-    /**
-     * The maximum number of large read buffers that are lent out until their data has been sent. Further reads copy
-     * their data to the heap.
-     */
-    private static final int MAX_LENT = 16;
+    /** The usual limit of large buffers for reads that copy their data. */
+    public static final int READ_BUFFERS = 8;
 
-    /** The maximum number of large buffers for reads that copy their data. Further reads block; writes never do. */
-    static final int MAX_READ_BUFFERS = 8;
+    /** The number of calls of {@link #tick} without large I/O after which the large buffers are freed. */
+    private static final int IDLE_TICKS = 10;
 
     /**
      * The size of the hash table of recent large reads. It is a prime, so that regularly spaced addresses spread
@@ -48,8 +46,9 @@ public final class BlockIo {
 
     private final Queue<ByteBuffer> small = new ConcurrentLinkedQueue<>();
     private final Queue<ByteBuffer> large = new ConcurrentLinkedQueue<>();
-    private final Semaphore lendable = new Semaphore(MAX_LENT);
-    private final Semaphore readable = new Semaphore(MAX_READ_BUFFERS, true);
+    private final Semaphore lendable;
+    private final Semaphore readable;
+    private final AtomicInteger idleTicks = new AtomicInteger();
 
     /**
      * A hash table of the start addresses of recent large reads, stored as bitwise complements so that 0 means empty. A
@@ -58,6 +57,18 @@ public final class BlockIo {
     private final AtomicLongArray recentReads = new AtomicLongArray(RECENT_READS);
 
     public BlockIo(BlockFile file, LongSupplier nanoTime) {
+        this(file, nanoTime, READ_BUFFERS);
+    }
+
+    /**
+     * Creates the access to a block file with limited memory.
+     *
+     * @param readBuffers the most large buffers for reads that copy their data. Further reads block; writes never do.
+     *     Twice as many can be lent out until their data has been sent
+     */
+    public BlockIo(BlockFile file, LongSupplier nanoTime, int readBuffers) {
+        lendable = new Semaphore(2 * readBuffers);
+        readable = new Semaphore(readBuffers, true);
         this.file = file;
         operations = new DiskOperationTracker(nanoTime);
     }
@@ -81,7 +92,17 @@ public final class BlockIo {
         }
     }
 
+    /** Leaves the large buffers of an idle store to the garbage collector. Called periodically. */
+    public void tick() {
+        if (idleTicks.incrementAndGet() > IDLE_TICKS) {
+            large.clear();
+        }
+    }
+
     private ByteBuffer fromPool(long bytes) {
+        if (bytes > SMALL_BUFFER) {
+            idleTicks.set(0);
+        }
         ByteBuffer buffer = (bytes <= SMALL_BUFFER ? small : large).poll();
         return buffer != null ? buffer.clear() : BlockFile.buffer(bytes <= SMALL_BUFFER ? SMALL_BUFFER : LARGE_BUFFER);
     }

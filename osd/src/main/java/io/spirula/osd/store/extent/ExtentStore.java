@@ -179,7 +179,7 @@ public final class ExtentStore implements ObjectStore {
                 : JournalReplay.run(devices.journal(), db);
         hasOrphanedSpace = !isReadOnly && OrphanedSpaceMarker.isSet(db);
         ComponentListener events = new ComponentListener();
-        BlockIo io = new BlockIo(devices.data(), workers::nanoTime);
+        BlockIo io = new BlockIo(devices.data(), workers::nanoTime, options.readBuffers());
         DeferredWriteBack writeBack = new DeferredWriteBack(io, workers, reactor, options.writeBackBytes(), events);
         JournalWriter journal = isReadOnly ? replay.keepIn(writeBack) : replay.finish(io, devices.newIdentifier());
         reads = new NonBlockingDatabaseReader(db, new InlineReadPolicy(workers::nanoTime, workers::diskReads));
@@ -256,6 +256,7 @@ public final class ExtentStore implements ObjectStore {
             timer = owner.schedule(TICK, this::tick);
             parts.writeBack().demand();
             capacity.tick();
+            parts.io().tick();
             compactions.tick(capacity.isNearlyFull(), capacity.poolsWithOmaps());
         }
     }
@@ -709,5 +710,31 @@ public final class ExtentStore implements ObjectStore {
         compactions.stop();
         workers.close();
         devices.close();
+    }
+
+    /**
+     * Closes the files of a store whose OSD has failed, and commits nothing more. Unlike the other methods, this one is
+     * called after the reactor has ended.
+     */
+    public void abandon() {
+        if (!closed) {
+            closed = true;
+            parts.committer().halt(StoreException.io("the store is closed"));
+            diskReads.close();
+            compactions.stop();
+            while (!haveWorkersEnded()) {
+                LOG.warn("the store cannot be closed before its disk answers");
+            }
+            devices.close();
+        }
+    }
+
+    private boolean haveWorkersEnded() {
+        try {
+            workers.close();
+            return true;
+        } catch (StoreException timeout) {
+            return false;
+        }
     }
 }

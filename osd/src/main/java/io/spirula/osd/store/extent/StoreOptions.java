@@ -2,6 +2,7 @@ package io.spirula.osd.store.extent;
 
 import static io.spirula.common.config.OsdConf.OSD_COMMIT_DELAY_MAX;
 
+import io.spirula.osd.store.disk.BlockIo;
 import io.spirula.osd.store.disk.OsdMemoryBudget;
 
 /**
@@ -14,6 +15,7 @@ import io.spirula.osd.store.disk.OsdMemoryBudget;
  * @param blockBytes the capacity of the store; Long.MAX_VALUE for its whole device or file system. Ceph:
  *     bluestore_block_size
  * @param commitDelayNanos the longest time for which a commit waits for more transactions: osd_commit_delay_max
+ * @param readBuffers the number of large reads that can copy their data at a time. Twice as many can send it directly
  */
 public record StoreOptions(
         long memtableBytes,
@@ -21,7 +23,8 @@ public record StoreOptions(
         long journalBytes,
         int cachedObjects,
         long blockBytes,
-        long commitDelayNanos) {
+        long commitDelayNanos,
+        int readBuffers) {
     private static final long COMMIT_DELAY_NANOS = Math.round(OSD_COMMIT_DELAY_MAX.defaultValue() * 1e9);
 
     public static final StoreOptions DEFAULT = of(new OsdMemoryBudget(0));
@@ -29,7 +32,14 @@ public record StoreOptions(
     /** Creates limits with the default delay of commits. */
     public StoreOptions(
             long memtableBytes, long blockCacheBytes, long journalBytes, int cachedObjects, long blockBytes) {
-        this(memtableBytes, blockCacheBytes, journalBytes, cachedObjects, blockBytes, COMMIT_DELAY_NANOS);
+        this(
+                memtableBytes,
+                blockCacheBytes,
+                journalBytes,
+                cachedObjects,
+                blockBytes,
+                COMMIT_DELAY_NANOS,
+                BlockIo.READ_BUFFERS);
     }
 
     /** Returns the limits of a store that may fill its device. */
@@ -37,6 +47,20 @@ public record StoreOptions(
         int objects = (int) Math.min(1 << 17, memory.cacheBytes() / 4096);
         return new StoreOptions(
                 memory.journalBytes() / 4 * 3, memory.cacheBytes(), memory.journalBytes(), objects, Long.MAX_VALUE);
+    }
+
+    /** Returns the default limits, scaled down if they need more than {@code bytes} outside of the heap. */
+    public static StoreOptions within(long bytes) {
+        long usual = DEFAULT.memtableBytes + DEFAULT.blockCacheBytes + 3L * DEFAULT.readBuffers * BlockIo.LARGE_BUFFER;
+        int sixteenths = Math.clamp(bytes / (usual / 16), 1, 16);
+        return new StoreOptions(
+                DEFAULT.memtableBytes / 16 * sixteenths,
+                DEFAULT.blockCacheBytes / 16 * sixteenths,
+                DEFAULT.journalBytes / 16 * sixteenths,
+                DEFAULT.cachedObjects / 16 * sixteenths,
+                Long.MAX_VALUE,
+                COMMIT_DELAY_NANOS,
+                Math.ceilDiv(DEFAULT.readBuffers * sixteenths, 16));
     }
 
     /** Returns the memory in bytes for decoded shards of extent maps. */
@@ -60,11 +84,13 @@ public record StoreOptions(
     }
 
     public StoreOptions withBlockBytes(long bytes) {
-        return new StoreOptions(memtableBytes, blockCacheBytes, journalBytes, cachedObjects, bytes, commitDelayNanos);
+        return new StoreOptions(
+                memtableBytes, blockCacheBytes, journalBytes, cachedObjects, bytes, commitDelayNanos, readBuffers);
     }
 
     public StoreOptions withCommitDelayNanos(long nanos) {
-        return new StoreOptions(memtableBytes, blockCacheBytes, journalBytes, cachedObjects, blockBytes, nanos);
+        return new StoreOptions(
+                memtableBytes, blockCacheBytes, journalBytes, cachedObjects, blockBytes, nanos, readBuffers);
     }
 
     /**
@@ -74,6 +100,7 @@ public record StoreOptions(
     public StoreOptions fittedTo(long diskBytes) {
         long journal = Math.min(journalBytes, Math.max(2 << 20, diskBytes / 32));
         long memtables = Math.min(memtableBytes, Math.max(4 << 20, journal / 4 * 3));
-        return new StoreOptions(memtables, blockCacheBytes, journal, cachedObjects, blockBytes, commitDelayNanos);
+        return new StoreOptions(
+                memtables, blockCacheBytes, journal, cachedObjects, blockBytes, commitDelayNanos, readBuffers);
     }
 }

@@ -299,7 +299,7 @@ public final class JournalCommitter {
         try {
             return failure.get() == null ? commitNext() : IoWorkers.IDLE;
         } catch (RuntimeException | Error e) {
-            // Without this thread, nothing is acknowledged. The JVM may report a fault of the mapped sync mark late.
+            // Without this thread, nothing is acknowledged.
             end(e);
             return IoWorkers.IDLE;
         }

@@ -10,7 +10,6 @@ import io.spirula.osd.store.extent.StoreDevices;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.journal.JournalFiles;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -144,10 +143,8 @@ final class RealStoreDevices implements StoreDevices {
         if (!isWritable) {
             return new JournalFiles.SyncedSequenceMark(sequence, _ -> {});
         }
-        Arena mapping = keep(Arena.ofShared());
         WalSyncMarker mark = keep(WalSyncMarker.open(directory.metadata));
-        mark.map((file, length) ->
-                file.map(FileChannel.MapMode.READ_WRITE, 0, length, mapping).asByteBuffer());
+        mark.allocate();
         return new JournalFiles.SyncedSequenceMark(sequence, mark::note);
     }
 

@@ -2,6 +2,7 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.RocksManifestCheck;
+import io.spirula.common.store.rocks.RocksBackgroundThreads;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.kv.ColumnFamily;
@@ -71,6 +72,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     private final RocksDB db;
+    private final RocksBackgroundThreads threads;
     private final List<ColumnFamilyHandle> families = new ArrayList<>();
     private final CompactionErrorListener backgroundErrors;
     private final SstFileManager space;
@@ -143,6 +145,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
                         ? RocksDB.openReadOnly(all, directory.toString(), descriptors, families)
                         : RocksDB.open(all, directory.toString(), descriptors, families));
         owned.addAll(families);
+        threads = new RocksBackgroundThreads();
     }
 
     private <T extends AbstractNativeReference> T own(T reference) {
@@ -485,5 +488,6 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     @Override
     public void close() {
         owned.reversed().forEach(AbstractNativeReference::close);
+        threads.close();
     }
 }

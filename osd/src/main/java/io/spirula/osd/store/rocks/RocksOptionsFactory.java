@@ -1,5 +1,6 @@
 package io.spirula.osd.store.rocks;
 
+import io.spirula.common.store.rocks.RocksBackgroundThreads;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.kv.ColumnFamily;
 import java.util.Objects;
@@ -38,7 +39,7 @@ final class RocksOptionsFactory {
                 // A crash then leaves the state after some write, in all families alike.
                 .setAtomicFlush(true)
                 .setDbWriteBufferSize(options.memtableBytes())
-                .setMaxBackgroundJobs(2)
+                .setMaxBackgroundJobs(RocksBackgroundThreads.JOBS)
                 .setAllowConcurrentMemtableWrite(false)
                 .setAvoidUnnecessaryBlockingIO(true)
                 .setAvoidFlushDuringShutdown(true)

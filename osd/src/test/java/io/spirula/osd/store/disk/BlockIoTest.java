@@ -17,7 +17,7 @@ class BlockIoTest {
     void onlyALargeReadWaitsWhileOthersHaveAllTheirBuffers() {
         BlockIo io = new BlockIo(new SimulatedDisk(LARGE).newFile(), () -> 0);
         List<ByteBuffer> taken = Stream.generate(() -> io.take(LARGE))
-                .limit(BlockIo.MAX_READ_BUFFERS)
+                .limit(BlockIo.READ_BUFFERS)
                 .toList();
         CompletableFuture<ByteBuffer> next = new CompletableFuture<>();
         Thread reader = Thread.ofPlatform().daemon().start(() -> next.complete(io.take(LARGE)));

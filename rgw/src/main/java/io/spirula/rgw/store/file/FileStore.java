@@ -95,7 +95,7 @@ public final class FileStore implements GatewayStore {
         isView = false;
         blobs = new ConcurrentHashMap<>();
         notices = new LocalCacheInvalidationChannel();
-        buffers = DataBufferPool.create();
+        buffers = DataBufferPool.SHARED;
         space = new FreeSpaceReserve(directory);
         damageLog = new DamageLog(directory, reactor.clock());
         db = MetadataDatabase.open(directory, durable, damageLog);

@@ -38,8 +38,8 @@ public final class GatewayPools {
                 && StorageClassPlacement.isValidPool(pool);
     }
 
-    /** Creates the gateway's pools that do not exist yet. A failure names the pool and the reason. */
-    static CompletableFuture<Void> create(AsyncRados rados) {
+    /** Returns the names of the pools that a gateway creates, with their first numbers of PGs. */
+    public static Map<String, Integer> pgNums() {
         Map<String, Integer> pgNums = new LinkedHashMap<>();
         pgNums.put(".rgw.root", FEW_PGS);
         pgNums.put("default.rgw.log", FEW_PGS);
@@ -47,8 +47,13 @@ public final class GatewayPools {
         pgNums.put(META, FEW_PGS);
         pgNums.put(INDEX, INDEX_PGS);
         pgNums.put(DATA, DATA_PGS);
+        return pgNums;
+    }
+
+    /** Creates the gateway's pools that do not exist yet. A failure names the pool and the reason. */
+    static CompletableFuture<Void> create(AsyncRados rados) {
         return RadosInternals.latestOsdMap(rados)
-                .thenCompose(map -> AsyncLoop.each(pgNums.entrySet(), pool -> create(rados, map, pool)));
+                .thenCompose(map -> AsyncLoop.each(pgNums().entrySet(), pool -> create(rados, map, pool)));
     }
 
     private static CompletableFuture<Boolean> create(AsyncRados rados, OsdMap map, Map.Entry<String, Integer> pool) {

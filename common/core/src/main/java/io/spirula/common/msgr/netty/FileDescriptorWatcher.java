@@ -8,6 +8,7 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.util.concurrent.Future;
 import io.spirula.common.env.Reactor;
+import java.util.concurrent.RejectedExecutionException;
 
 /** Makes a reactor wait for a file descriptor together with its sockets. Only the reactor's thread may use it. */
 public final class FileDescriptorWatcher implements AutoCloseable {
@@ -42,7 +43,9 @@ public final class FileDescriptorWatcher implements AutoCloseable {
         @Override
         public void handle(IoRegistration registration, IoEvent event) {
             try {
-                readable.run();
+                if (!reactor.isAborted()) {
+                    readable.run();
+                }
             } catch (Throwable failure) {
                 reactor.failed(failure);
             }
@@ -54,6 +57,10 @@ public final class FileDescriptorWatcher implements AutoCloseable {
 
     @Override
     public void close() {
-        registration.cancel();
+        try {
+            registration.cancel();
+        } catch (RejectedExecutionException e) {
+            // The reactor has ended, and its registrations with it.
+        }
     }
 }

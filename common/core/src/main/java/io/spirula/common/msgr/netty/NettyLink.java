@@ -225,7 +225,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter
     @Override
     public void channelActive(ChannelHandlerContext context) {
         channel = context.channel();
-        if (closed) {
+        if (hasEnded()) {
             context.close();
         } else {
             handler.connected(this);
@@ -235,7 +235,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (closed) {
+        if (hasEnded()) {
             bytes.release();
             return;
         }
@@ -259,6 +259,11 @@ final class NettyLink extends ChannelInboundHandlerAdapter
         }
     }
 
+    /** Returns whether the handler gets no more events. */
+    private boolean hasEnded() {
+        return closed || reactor.isAborted();
+    }
+
     /** Passes received bytes to the handler. Keeps those that it does not read. */
     private void deliver() {
         try {
@@ -274,7 +279,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (!closed && context.channel().isWritable()) {
+        if (!hasEnded() && context.channel().isWritable()) {
             handler.writable();
         }
     }
@@ -282,7 +287,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         release();
-        if (!closed) {
+        if (!hasEnded()) {
             closed = true;
             handler.closed("the peer closed the connection", false);
         }
@@ -293,7 +298,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter
         if (!isNetworkError(cause)) {
             reactor.failed(cause);
         }
-        if (!closed) {
+        if (!hasEnded()) {
             closed = true;
             context.close();
             handler.closed(cause.getMessage() == null ? cause.toString() : cause.getMessage(), false);

@@ -14,6 +14,7 @@ import io.spirula.common.env.Reactor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,6 +48,7 @@ public final class NettyReactor implements Reactor, AutoCloseable {
     private final boolean epoll;
     private final Consumer<Throwable> onFailure;
     private final AtomicLong finishedTasks = new AtomicLong();
+    private final CompletableFuture<Void> aborted = new CompletableFuture<>();
     private volatile @Nullable Thread thread;
 
     private NettyReactor(String name, boolean epoll, Consumer<Throwable> onFailure) {
@@ -103,6 +105,9 @@ public final class NettyReactor implements Reactor, AutoCloseable {
     private record GuardedTask(Runnable task, NettyReactor reactor) implements Runnable {
         @Override
         public void run() {
+            if (reactor.isAborted()) {
+                return;
+            }
             try {
                 task.run();
             } catch (Throwable failure) {
@@ -161,6 +166,24 @@ public final class NettyReactor implements Reactor, AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // A caller that must wait uses awaitTermination.
     public void close() {
         group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Ends the reactor as a crash of its process would: no further task, timer or event of a messenger runs, and its
+     * sockets are closed. Any thread may call this.
+     */
+    public void abort(RuntimeException why) {
+        aborted.completeExceptionally(why);
+        close();
+    }
+
+    /** Returns a future that fails when the reactor is {@linkplain #abort aborted}, and never succeeds. */
+    public CompletableFuture<Void> aborted() {
+        return aborted;
+    }
+
+    boolean isAborted() {
+        return aborted.isDone();
     }
 
     /** Waits until the thread of a closed reactor has ended. Returns false if it has not in time. */

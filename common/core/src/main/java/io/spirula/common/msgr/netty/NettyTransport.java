@@ -83,7 +83,7 @@ public final class NettyTransport implements Transport {
                 .connect(target.toSocketAddress());
         connecting.addListener(future -> {
             Throwable cause = future.cause();
-            if (cause != null) {
+            if (cause != null && !reactor.isAborted()) {
                 handler.closed(String.valueOf(cause.getMessage()), cause instanceof ConnectException);
             }
         });

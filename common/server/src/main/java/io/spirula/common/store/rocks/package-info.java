@@ -1,0 +1,2 @@
+/** What the RocksDB databases of one process share. */
+package io.spirula.common.store.rocks;
