@@ -35,6 +35,7 @@
     <module>osd</module>
     <module>mds</module>
     <module>rgw</module>
+    <module>host</module>
     <module>testing/rados</module>
     <module>testing</module>
     <module>tools</module>

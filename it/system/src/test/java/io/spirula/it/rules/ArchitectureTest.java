@@ -49,6 +49,7 @@ class ArchitectureTest {
                     "io.spirula.mds..",
                     "io.spirula.librados..",
                     "io.spirula.rbd..",
+                    "io.spirula.host.plan..",
                     "io.spirula.rgw..")
             .and(not(resideInAnyPackage(
                     "io.spirula.common.msgr.netty..",
@@ -77,20 +78,21 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @CsvSource({
-        "crush,   'console,common,librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
-        "erasure, 'console,common,librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,crush'",
-        "common,  'console,librados,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
-        "console, 'librados,rbd,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
-        "librados,'console,rbd,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
-        "rbd,     'console,mon,mgr,osd,rgw,mds,tools,testing,simulator,it,erasure'",
-        "mon,     'console,librados,mgr,osd,rgw,mds,tools,testing,simulator,it'",
-        "mgr,     'mon,osd,rgw,mds,tools,testing,simulator,it'",
-        "osd,     'console,librados,mon,mgr,rgw,mds,tools,testing,simulator,it'",
-        "rgw,     'mon,mgr,osd,mds,tools,testing,simulator,it,erasure'",
-        "mds,     'console,mon,mgr,osd,rgw,tools,testing,simulator,it,erasure'",
+        "crush,   'console,common,librados,mon,mgr,osd,rgw,mds,host,tools,testing,simulator,it,erasure'",
+        "erasure, 'console,common,librados,mon,mgr,osd,rgw,mds,host,tools,testing,simulator,it,crush'",
+        "common,  'console,librados,mon,mgr,osd,rgw,mds,host,tools,testing,simulator,it,erasure'",
+        "console, 'librados,rbd,mon,mgr,osd,rgw,mds,host,tools,testing,simulator,it,erasure'",
+        "librados,'console,rbd,mon,mgr,osd,rgw,mds,host,tools,testing,simulator,it,erasure'",
+        "rbd,     'console,mon,mgr,osd,rgw,mds,host,tools,testing,simulator,it,erasure'",
+        "mon,     'console,librados,mgr,osd,rgw,mds,host,tools,testing,simulator,it'",
+        "mgr,     'mon,osd,rgw,mds,host,tools,testing,simulator,it'",
+        "osd,     'console,librados,mon,mgr,rgw,mds,host,tools,testing,simulator,it'",
+        "rgw,     'mon,mgr,osd,mds,host,tools,testing,simulator,it,erasure'",
+        "mds,     'console,mon,mgr,osd,rgw,host,tools,testing,simulator,it,erasure'",
+        "host,    'tools,testing,simulator,it'",
         "tools,   'testing,simulator,it'",
         "testing, 'simulator,it'",
-        "testing.rados, 'console,rbd,mgr,rgw,mds,tools'",
+        "testing.rados, 'console,rbd,mgr,rgw,mds,host,tools'",
         "simulator, 'tools,it'",
     })
     void modulesKnowOnlyWhatLiesBelowThem(String module, String strangers) {
@@ -126,6 +128,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackages(
                         "..daemon..",
+                        "io.spirula.host..",
                         "io.spirula.tools..",
                         "io.spirula.testing..",
                         "io.spirula.simulator..",
@@ -182,6 +185,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackages(
                         "io.spirula.common.store.repair..",
+                        "io.spirula.common.store.rocks..",
                         "io.spirula.mon.store..",
                         "io.spirula.osd.store..",
                         "io.spirula.rgw.store.file..")

@@ -1,0 +1,95 @@
+package io.spirula.host;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.host.disk.Membership;
+import io.spirula.host.plan.ClusterCommand;
+import io.spirula.librados.RadosException;
+import io.spirula.rgw.daemon.FrontendEndpoint;
+import io.spirula.rgw.daemon.RgwMain;
+import io.spirula.rgw.gateway.User;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the S3 root log in to the manager's console with its keys, and gives the console the gateway and its
+ * certificate.
+ */
+final class ConsoleSetup {
+    /** The record with the name of the root's account, so that a replaced access key also loses its account. */
+    private static final String ACCOUNT = "console-account";
+
+    private final FrontendEndpoint endpoint;
+    private RgwMain.@Nullable Started withAccount;
+    private List<ClusterCommand> applied = List.of();
+
+    ConsoleSetup(FrontendEndpoint endpoint) {
+        this.endpoint = endpoint;
+    }
+
+    void update(ClusterLink.Snapshot cluster, Membership machine, RgwMain.@Nullable Started gateway)
+            throws IOException {
+        User.AccessKey key = gateway == null ? null : gateway.key();
+        if (key != null && machine.isFounder() && gateway != withAccount) {
+            createAccount(cluster, key);
+            withAccount = gateway;
+        }
+        List<ClusterCommand> wanted = new ArrayList<>();
+        // The console is on the coordinator, because the leading monitor has the active manager.
+        if (cluster.state().isCoordinator(machine.host())) {
+            File chain = endpoint.certificates();
+            File secret = endpoint.key();
+            if (chain != null && secret != null) {
+                wanted.add(ClusterCommand.of("dashboard set-ssl-certificate")
+                        .withInput(Bytes.wrap(Files.readAllBytes(chain.toPath()))));
+                wanted.add(ClusterCommand.of("dashboard set-ssl-certificate-key")
+                        .withInput(Bytes.wrap(Files.readAllBytes(secret.toPath()))));
+            }
+            if (gateway != null && key != null) {
+                Json keys = Json.object().put("access_key", key.accessKey()).put("secret_key", key.secretKey());
+                String publicUrl = ServerOptions.url(
+                        endpoint, machine.address(), endpoint.address().getPort());
+                wanted.add(ClusterCommand.of(
+                                "dashboard connect-rgw", "url", gateway.urls().getFirst(), "public_url", publicUrl)
+                        .withInput(Json.render(keys, "json")));
+            }
+        }
+        if (!wanted.equals(applied)) {
+            cluster.admin().runTogether(wanted);
+            applied = wanted;
+        }
+    }
+
+    private static void createAccount(ClusterLink.Snapshot cluster, User.AccessKey key) {
+        ClusterAdmin admin = cluster.admin();
+        String name = key.accessKey();
+        String former = cluster.state().records().getOrDefault(ACCOUNT, name);
+        if (!former.equals(name)) {
+            try {
+                admin.change(ClusterCommand.of("dashboard ac-user-delete", "username", former));
+            } catch (RadosException.NotFound e) {
+                // An interrupted start, or the operator, has deleted it.
+            }
+        }
+        admin.run(ClusterCommand.putRecord(ACCOUNT, name));
+        Bytes password = Bytes.of(key.secretKey());
+        try {
+            admin.run(ClusterCommand.of("dashboard ac-user-set-password", "username", name, "force_password", true)
+                    .withInput(password));
+        } catch (RadosException.NotFound e) {
+            admin.run(ClusterCommand.of(
+                            "dashboard ac-user-create",
+                            "username",
+                            name,
+                            "rolename",
+                            "administrator",
+                            "force_password",
+                            true)
+                    .withInput(password));
+        }
+    }
+}

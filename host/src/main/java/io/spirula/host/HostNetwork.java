@@ -1,0 +1,129 @@
+package io.spirula.host;
+
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.MonHostParser;
+import io.spirula.common.msgr.LocalAddresses;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.host.disk.Membership;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** This machine's address and ports. */
+final class HostNetwork {
+    private static final int CONNECT_MILLIS = 2000;
+
+    /** An address from RFC 5737 that nobody has, so that only the default route leads to it. */
+    private static final InetSocketAddress ELSEWHERE = new InetSocketAddress("203.0.113.1", 9);
+
+    /** The interfaces of container engines and hypervisors, which other machines do not reach. */
+    private static final Pattern LOCAL_BRIDGES =
+            Pattern.compile("(docker|podman|virbr|lx[cd]br|cni)\\d+|br-\\p{XDigit}{12}");
+
+    private HostNetwork() {}
+
+    /**
+     * Returns the address for RADOS: the given one, or the last one if the machine still has it, or a new one.
+     *
+     * @param peer a monitor on another machine; null if there is none
+     * @throws ConfigException if the given address is not this machine's
+     */
+    static String choose(@Nullable String given, @Nullable String last, @Nullable EntityAddr peer) throws IOException {
+        if (given != null) {
+            if (!isOwn(given)) {
+                throw new ConfigException("--public-addr " + given + " is not an IP address of this machine");
+            }
+            return canonical(InetAddress.ofLiteral(given));
+        }
+        if (last != null && isOwn(last) && !InetAddress.ofLiteral(last).isLoopbackAddress()) {
+            return last;
+        }
+        // Connecting a datagram socket finds the route, and sends nothing.
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(peer == null ? ELSEWHERE : peer.toSocketAddress());
+            return canonical(socket.getLocalAddress());
+        } catch (IOException | UncheckedIOException noRoute) {
+            if (peer != null) {
+                throw new IOException("there is no route to the monitor at " + peer.hostPort(), noRoute);
+            }
+            return canonical(NetworkInterface.networkInterfaces()
+                    .filter(one -> !LOCAL_BRIDGES.matcher(one.getName()).matches())
+                    .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                    .min(Comparator.comparingInt(address -> address.getAddress().length))
+                    .orElse(InetAddress.getLoopbackAddress()));
+        }
+    }
+
+    /** Returns whether a machine has lost its address, or had only loopback and has a network now. */
+    static boolean hasMoved(Membership machine) {
+        try {
+            EntityAddr peer =
+                    peer(machine, MonHostParser.parse(machine.monHost())).orElse(null);
+            return !choose(null, machine.address(), peer).equals(machine.address());
+        } catch (IOException | UncheckedIOException e) {
+            return false; // The network may be down for a moment. The next round asks again.
+        }
+    }
+
+    /** Returns one of the monitors that is on another machine. */
+    static Optional<EntityAddr> peer(Membership machine, List<EntityAddrs> monitors) {
+        return monitors.stream()
+                .map(EntityAddrs::front)
+                .filter(address -> !machine.isHere(address))
+                .findFirst();
+    }
+
+    private static String canonical(InetAddress address) {
+        return EntityAddr.msgr2(new InetSocketAddress(address, 0), 0).host();
+    }
+
+    static boolean isOwn(String address) {
+        try {
+            InetAddress parsed = InetAddress.ofLiteral(address);
+            return !parsed.isAnyLocalAddress() && LocalAddresses.contains(parsed);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Returns why nothing can listen on a port, or nothing if it is free. */
+    static Optional<String> whyTaken(InetAddress address, int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(address, port));
+            return Optional.empty();
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Throws a {@link ConfigException} that names the option for a port, unless the port is free. */
+    static void requireFree(InetAddress address, int port, String option) {
+        whyTaken(address, port).ifPresent(why -> {
+            throw new ConfigException(
+                    "cannot listen on port " + port + " (" + why + "): choose another with " + option);
+        });
+    }
+
+    /** Returns whether a process listens at an address. */
+    static boolean answers(EntityAddr address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address.toSocketAddress(), CONNECT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.spirula.host;
+
+import io.spirula.common.auth.CryptoKey;
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.types.Uuid;
+import io.spirula.host.disk.Membership;
+import io.spirula.host.plan.ClusterState;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosException;
+import io.spirula.mon.auth.JoinKeyNames;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Map;
+
+/**
+ * The right to join a cluster for a while. It has a cephx key that may only fetch the servers' key, and that the
+ * monitors remove when it expires. Cephx proves to each side that the other knows the key.
+ */
+public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost) {
+    private static final String PREFIX = "spirula1-";
+    private static final Duration LONGEST = Duration.ofDays(1);
+
+    /**
+     * Creates a token in a running cluster.
+     *
+     * @param conf a ceph.conf with the administrator's key
+     * @throws ConfigException if the time is out of range
+     * @throws RadosException if the monitors do not answer
+     */
+    public static JoinToken issue(Path conf, Duration validity) {
+        if (validity.toSeconds() < 1 || validity.compareTo(LONGEST) > 0) {
+            throw new ConfigException("a token can be valid for one second to one day");
+        }
+        try (var admin = new ClusterAdmin(
+                ClusterAdmin.secure(Rados.builder().isolated().conf(conf)).connect())) {
+            ClusterState state = admin.state();
+            admin.key(Membership.CLIENT, EntityAuth.ADMIN_CAPS); // A cluster of separate daemons has none yet.
+            Instant expiry = Instant.now().plus(validity).truncatedTo(ChronoUnit.SECONDS);
+            String caps = "allow command \"auth get-key\" with entity=\"" + Membership.CLIENT + "\"";
+            String key = admin.key(JoinKeyNames.until(expiry), Map.of("mon", caps));
+            return new JoinToken(state.map().fsid(), expiry, CryptoKey.parse(key), state.monHost());
+        }
+    }
+
+    public String encode() {
+        Bytes fields = new Encoder()
+                .put(Uuid.CODEC, fsid)
+                .time(expiry)
+                .put(CryptoKey.CODEC, key)
+                .string(monHost)
+                .toBytes();
+        return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(fields.toArray());
+    }
+
+    /**
+     * Reads the result of {@link #encode}.
+     *
+     * @throws ConfigException if the text is no token
+     */
+    public static JoinToken decode(String text) {
+        String refusal = "this is not a whole join token: 'spirula token DIR' prints one on a machine of the cluster";
+        if (!text.startsWith(PREFIX)) {
+            throw new ConfigException(refusal);
+        }
+        try {
+            Decoder in = new Decoder(Bytes.wrap(Base64.getUrlDecoder().decode(text.substring(PREFIX.length()))));
+            return new JoinToken(in.get(Uuid.CODEC), in.time(), in.get(CryptoKey.CODEC), in.string());
+        } catch (IllegalArgumentException | MalformedInput e) {
+            throw new ConfigException(refusal, e);
+        }
+    }
+
+    /** Returns the servers' key. */
+    String redeem() {
+        if (!Instant.now().isBefore(expiry)) {
+            throw new ConfigException(
+                    "the join token has expired at " + expiry + ": get a new one with 'spirula token'");
+        }
+        try (var guest = new ClusterAdmin(ClusterAdmin.client(JoinKeyNames.until(expiry), key.toBase64(), monHost)
+                .connect())) {
+            return guest.key(Membership.CLIENT);
+        } catch (RadosException.TimedOut e) {
+            throw new ConfigException("no monitor answers at " + monHost + ": check the network and the firewall", e);
+        } catch (RadosException e) {
+            throw new ConfigException("the monitors refuse the join token: get a new one with 'spirula token'", e);
+        }
+    }
+
+    /** Leaves out the key. */
+    @Override
+    public String toString() {
+        return "a token for the cluster " + fsid + " until " + expiry;
+    }
+}

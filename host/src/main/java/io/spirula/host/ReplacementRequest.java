@@ -1,0 +1,109 @@
+package io.spirula.host;
+
+import io.spirula.common.config.ConfigException;
+import io.spirula.host.disk.DiskContents;
+import io.spirula.host.disk.DiskDirectory;
+import io.spirula.host.disk.DiskLabel;
+import io.spirula.host.plan.ClusterCommand;
+import io.spirula.host.plan.ClusterState;
+import io.spirula.host.plan.KnownDisk;
+import io.spirula.librados.CommandResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command {@code spirula replace-disk}, and the server's side of it. The command leaves a request on the new disk
+ * itself, so that it cannot apply to a mount point whose disk is absent later.
+ */
+public final class ReplacementRequest {
+    private static final String ANY = "any";
+    private static final String REFUSED = "refused: ";
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private ReplacementRequest() {}
+
+    /**
+     * Offers an empty directory to the server that has it among its disks, and returns the outcome as a sentence.
+     *
+     * @param osd the OSD whose disk it replaces; null for the missing one that was last in this directory, or the first
+     * @throws ConfigException if the directory is not empty, or the server refuses
+     */
+    public static String submit(Path directory, @Nullable Integer osd) throws IOException, InterruptedException {
+        DiskDirectory disk = new DiskDirectory(directory);
+        DiskContents contents = disk.examine();
+        if (contents instanceof DiskContents.Unusable(String reason)) {
+            throw new ConfigException(disk + " cannot be used: " + reason);
+        }
+        if (!(contents instanceof DiskContents.Empty) || !Files.isDirectory(directory)) {
+            throw new ConfigException(disk + " is not an empty directory: mount the new disk there first");
+        }
+        Path request = disk.replacementRequest();
+        DiskDirectory.write(request, osd == null ? ANY : osd.toString());
+        Files.setPosixFilePermissions(request, PosixFilePermissions.fromString("rw-r--r--")); // Root may have asked.
+        for (long polls = PATIENCE.dividedBy(POLL); polls > 0; polls--) {
+            Thread.sleep(POLL);
+            String answer = DiskDirectory.read(request).orElse("");
+            if (answer.startsWith(REFUSED)) {
+                Files.delete(request);
+                throw new ConfigException(answer.substring(REFUSED.length()));
+            }
+            if (disk.examine() instanceof DiskContents.Labeled(DiskLabel label) && label.osd() >= 0) {
+                return disk + " is osd." + label.osd() + " now, and is being refilled: 'ceph -s' shows the progress.";
+            }
+        }
+        return "No server has taken " + disk
+                + " yet. It is refilled when one runs with this directory, and may write to it.";
+    }
+
+    /** Answers a request on an empty disk. Returns the number of the OSD whose old disk has been given up for it. */
+    static OptionalInt accept(DiskDirectory disk, ClusterLink link, ClusterAdmin admin)
+            throws IOException, InterruptedException {
+        String request = DiskDirectory.read(disk.replacementRequest()).orElse(REFUSED);
+        if (request.startsWith(REFUSED)) {
+            return OptionalInt.empty();
+        }
+        disk.lock(); // The old disk must not be given up for one that cannot be written.
+        ClusterState state = admin.state();
+        List<KnownDisk> candidates = link.missing(state).stream()
+                .filter(old -> request.equals(ANY) || request.equals(Integer.toString(old.osd())))
+                .sorted(Comparator.comparing(old -> !old.path().equals(disk.toString())))
+                .toList();
+        for (KnownDisk old : candidates) {
+            if (link.claim(old.osd(), disk)) {
+                return state.isDestroyed(old.osd()) ? OptionalInt.of(old.osd()) : destroy(disk, old.osd(), admin);
+            }
+        }
+        throw refusal(disk, "no such disk of this machine is missing: unmount the old disk first");
+    }
+
+    private static OptionalInt destroy(DiskDirectory disk, int osd, ClusterAdmin admin)
+            throws IOException, InterruptedException {
+        admin.run(ClusterCommand.forOsd("osd down", osd));
+        CommandResult answer = admin.rados()
+                .monCommand(ClusterCommand.forOsd("osd ok-to-replace", osd).json());
+        // The PGs need a moment to peer and report after an OSD has stopped or started.
+        for (long polls = PATIENCE.toSeconds() / 2; answer.code() != 0 && polls > 0; polls--) {
+            Thread.sleep(Duration.ofSeconds(1));
+            answer = admin.rados()
+                    .monCommand(ClusterCommand.forOsd("osd ok-to-replace", osd).json());
+        }
+        if (answer.code() != 0) {
+            throw refusal(disk, answer.status());
+        }
+        admin.change(ClusterCommand.of("osd destroy", "id", osd, "yes_i_really_mean_it", true));
+        return OptionalInt.of(osd);
+    }
+
+    private static IOException refusal(DiskDirectory disk, String reason) throws IOException {
+        DiskDirectory.write(disk.replacementRequest(), REFUSED + reason);
+        return new IOException(reason);
+    }
+}

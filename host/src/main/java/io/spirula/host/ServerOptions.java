@@ -1,0 +1,89 @@
+package io.spirula.host;
+
+import io.spirula.common.config.CephConf;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.host.plan.Layout;
+import io.spirula.rgw.daemon.FrontendEndpoint;
+import io.spirula.rgw.gateway.User;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command line of {@code spirula server}.
+ *
+ * @param frontends the endpoints of S3, as a value of {@code rgw_frontends}
+ * @param monitorPort the first port for monitors; null to keep it, or to derive it from the port of S3
+ * @param address the address for RADOS; null to keep or choose one
+ * @param layout the layout of a new cluster; null for the default
+ * @param mayCreate whether empty disks may become a new cluster
+ * @param rootKey the key of the S3 root; null to keep or generate one
+ * @param conf further options for the daemons
+ */
+public record ServerOptions(
+        List<Path> directories,
+        String frontends,
+        @Nullable Integer consolePort,
+        @Nullable Integer monitorPort,
+        @Nullable String address,
+        @Nullable Layout layout,
+        @Nullable JoinToken token,
+        boolean mayCreate,
+        boolean hasGateway,
+        User.@Nullable AccessKey rootKey,
+        CephConf conf) {
+    public static final int DEFAULT_PORT = 7480;
+
+    /** Returns the options with which only the monitors and OSDs of existing disks run. */
+    static ServerOptions storageOnly(List<Path> directories, @Nullable String address) {
+        return new ServerOptions(
+                directories,
+                "endpoint=127.0.0.1:" + DEFAULT_PORT,
+                0,
+                null,
+                address,
+                null,
+                null,
+                false,
+                false,
+                null,
+                CephConf.EMPTY);
+    }
+
+    List<FrontendEndpoint> endpoints() {
+        return FrontendEndpoint.parse(frontends);
+    }
+
+    /** Returns the endpoint whose address and certificate the console shares: the first with TLS, or the first. */
+    FrontendEndpoint mainEndpoint() {
+        List<FrontendEndpoint> all = endpoints();
+        return all.stream()
+                .filter(endpoint -> endpoint.certificates() != null)
+                .findFirst()
+                .orElse(all.getFirst());
+    }
+
+    int portOfConsole() {
+        return consolePort != null ? consolePort : lastPortOfS3() + 1;
+    }
+
+    int portOfNewMonitors() {
+        return monitorPort != null ? monitorPort : lastPortOfS3() + 2;
+    }
+
+    private int lastPortOfS3() {
+        return endpoints().stream()
+                .mapToInt(endpoint -> endpoint.address().getPort())
+                .max()
+                .orElseThrow();
+    }
+
+    /** Returns the URL under which other machines reach a port at an endpoint's address. */
+    static String url(FrontendEndpoint endpoint, String ownAddress, int port) {
+        InetAddress bound = endpoint.address().getAddress();
+        String host = bound.isAnyLocalAddress() ? ownAddress : bound.getHostAddress();
+        return (endpoint.certificates() == null ? "http://" : "https://")
+                + EntityAddr.msgr2(host, port, 0).hostPort();
+    }
+}

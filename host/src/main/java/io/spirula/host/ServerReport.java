@@ -1,0 +1,128 @@
+package io.spirula.host;
+
+import io.spirula.common.format.NumberFormats;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.host.disk.Membership;
+import io.spirula.host.plan.ClusterCommand;
+import io.spirula.host.plan.ClusterState;
+import io.spirula.host.plan.FaultTolerance;
+import io.spirula.host.plan.KnownDisk;
+import io.spirula.host.plan.Layout;
+import io.spirula.rgw.daemon.RgwMain;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.store.rados.GatewayPools;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Prints how to reach the server and which failures it survives: at the start, and each line again when it changes. */
+final class ServerReport {
+    private final ServerOptions options;
+    private final PrintStream out;
+    private List<String> printed = List.of();
+
+    /** The lines from the maps. They are kept for an unchanged state, because many PGs take long to compute. */
+    private List<String> tolerance = List.of();
+
+    private List<Object> computedFor = List.of();
+
+    ServerReport(ServerOptions options, PrintStream out) {
+        this.options = options;
+        this.out = out;
+    }
+
+    void update(
+            ClusterLink.Snapshot cluster, ClusterLink link, List<DiskAgent> agents, RgwMain.@Nullable Started gateway) {
+        ClusterState state = cluster.state();
+        Membership machine = link.membership();
+        List<String> lines = new ArrayList<>();
+        if (gateway != null) {
+            lines.add("S3 endpoint  "
+                    + options.endpoints().stream()
+                            .map(endpoint -> ServerOptions.url(
+                                    endpoint,
+                                    machine.address(),
+                                    endpoint.address().getPort()))
+                            .collect(Collectors.joining(" ")));
+            User.AccessKey key = gateway.key();
+            if (key != null) {
+                lines.add("access key   " + key.accessKey());
+                if (gateway.isKeyNew()) { // The output often goes to the log of a service or a container.
+                    lines.add("secret key   " + key.secretKey());
+                }
+            }
+        }
+        lines.add("console      "
+                + (state.isCoordinator(machine.host())
+                        ? ServerOptions.url(options.mainEndpoint(), machine.address(), options.portOfConsole())
+                        : "on another machine, see 'ceph mgr services'"));
+        agents.stream()
+                .flatMap(agent -> agent.conf().stream())
+                .findFirst()
+                .ifPresent(conf -> lines.add("RADOS, RBD   export CEPH_CONF=" + conf));
+        String caveat = isRecovering(cluster.admin()) ? " (once the running recovery has ended)" : "";
+        tolerance(state).forEach(line -> lines.add(line.contains(" any ") ? line + caveat : line));
+        Stream.of(
+                        sharedDevices(state, machine.host()),
+                        link.missing(state).stream()
+                                .map(disk -> "osd." + disk.osd() + " is missing; it was in " + disk.path()),
+                        agents.stream().flatMap(agent -> agent.warning().stream()))
+                .flatMap(warnings -> warnings)
+                .forEach(warning -> lines.add("WARNING      " + warning));
+        out.print(lines.stream()
+                .filter(line -> !printed.contains(line))
+                .map(line -> line + "\n")
+                .collect(Collectors.joining()));
+        printed = lines;
+    }
+
+    /** Returns whether the maps promise too much, because members of acting sets may still lack objects. */
+    private static boolean isRecovering(ClusterAdmin admin) {
+        return admin.ask(ClusterCommand.of("pg stat"))
+                .at("/pg_summary/num_pg_by_state")
+                .valueStream()
+                .anyMatch(pgs -> pgs.path("name").asText().matches("(?!creating).*(recover|peering|activating).*"));
+    }
+
+    private List<String> tolerance(ClusterState state) {
+        List<Object> version = List.of(state.map().epoch(), state.monitors(), state.quorum(), state.records());
+        if (!version.equals(computedFor)) {
+            computedFor = version;
+            FaultTolerance disks = FaultTolerance.ofDisks(state);
+            tolerance = new ArrayList<>(List.of(
+                    "usable       " + NumberFormats.bytes(FaultTolerance.usableBytes(state, GatewayPools.DATA))
+                            + " for S3" + redundancy(state.map()),
+                    "survives     " + disks.describe("disk"),
+                    "survives     " + FaultTolerance.ofHosts(state).describe("host")));
+            if (disks.keeping() <= 0) {
+                tolerance.add("WARNING      the next disk that fails may take data with it");
+            }
+        }
+        return tolerance;
+    }
+
+    private static String redundancy(OsdMap map) {
+        PgPool pool = map.pool(map.poolId(GatewayPools.DATA));
+        if (pool == null) {
+            return "";
+        }
+        int k = pool.isErasure() ? map.dataShards(pool) : 1;
+        return ", with the layout " + new Layout(k, pool.size() - k);
+    }
+
+    private static Stream<String> sharedDevices(ClusterState state, String host) {
+        return state.disks().stream()
+                .filter(disk -> disk.host().equals(host) && state.map().isUp(disk.osd()))
+                .collect(Collectors.groupingBy(
+                        KnownDisk::device, TreeMap::new, Collectors.mapping(KnownDisk::path, Collectors.toList())))
+                .values()
+                .stream()
+                .filter(paths -> paths.size() > 1)
+                .map(paths -> String.join(", ", paths) + " are on one device, and are lost together");
+    }
+}

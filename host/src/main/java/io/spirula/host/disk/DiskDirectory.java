@@ -1,0 +1,231 @@
+package io.spirula.host.disk;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.spirula.common.auth.Keyring;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.store.AtomicFile;
+import io.spirula.common.store.DirectoryFsync;
+import io.spirula.common.store.DirectoryTreeDeleter;
+import io.spirula.mon.daemon.MonDaemon;
+import io.spirula.mon.store.RocksKeyValueStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A directory that a server uses as a disk. It has the label, an OSD's directory, perhaps a monitor's, and the files
+ * for clients. Every method that does I/O may hang with the disk, so each disk has threads of its own.
+ */
+public final class DiskDirectory {
+    private static final String LABEL = "spirula.label";
+    private static final String LOCK = "spirula.lock";
+    private static final String REPLACE = "spirula.replace";
+    private static final String CONF = "ceph.conf";
+    private static final String KEYRING = "ceph.client.admin.keyring";
+    private static final String STORE = "store.db";
+
+    /** A monitor's directory while it is created or deleted, so that a crash leaves a whole one or none. */
+    private static final String PARTIAL_MONITOR = "mon.partial";
+
+    private static final Set<String> OWN_FILES = Set.of("osd", "mon", PARTIAL_MONITOR, CONF, KEYRING);
+    private static final int FILE_BYTES_MAX = 64 << 10;
+
+    private final Path path;
+    private @Nullable FileChannel lock;
+
+    public DiskDirectory(Path path) {
+        this.path = path.toAbsolutePath();
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    public Path osd() {
+        return path.resolve("osd");
+    }
+
+    public Path monitor() {
+        return path.resolve("mon");
+    }
+
+    public Path conf() {
+        return path.resolve(CONF);
+    }
+
+    /**
+     * Returns the file with which an operator offers an empty disk as a replacement, and in which the server refuses.
+     */
+    public Path replacementRequest() {
+        return path.resolve(REPLACE);
+    }
+
+    /** Looks at the directory, and changes nothing. */
+    public DiskContents examine() {
+        try {
+            Optional<String> label = read(path.resolve(LABEL));
+            if (label.isPresent()) {
+                return new DiskContents.Labeled(DiskLabel.decode(label.get()));
+            }
+            List<String> names = names();
+            if (!names.isEmpty()) {
+                return OWN_FILES.containsAll(names)
+                        ? new DiskContents.Unusable("it has '" + names.getFirst() + "', but no label")
+                        : new DiskContents.Foreign(names.getFirst());
+            }
+            return Devices.missingMount(path)
+                    .<DiskContents>map(
+                            point -> new DiskContents.Unusable("/etc/fstab has " + point + ", which is not mounted"))
+                    .orElse(new DiskContents.Empty());
+        } catch (AccessDeniedException e) {
+            return new DiskContents.Unusable("this user may not read " + e.getFile());
+        } catch (IOException | UncheckedIOException e) {
+            return new DiskContents.Unusable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private List<String> names() throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name ->
+                            Stream.of("lost+found", LOCK, REPLACE, LABEL + ".").noneMatch(name::startsWith))
+                    .limit(OWN_FILES.size() + 1L)
+                    .toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    /** Returns the start of a text file, or nothing if there is no such file. */
+    public static Optional<String> read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return Optional.of(new String(in.readNBytes(FILE_BYTES_MAX), UTF_8));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Replaces a file durably, unless it has the text already. Only this user can read it. */
+    public static void write(Path file, String text) throws IOException {
+        if (!read(file).equals(Optional.of(text))) {
+            AtomicFile.write(file, out -> out.write(text.getBytes(UTF_8)));
+        }
+    }
+
+    public void write(DiskLabel label) throws IOException {
+        write(path.resolve(LABEL), label.encode());
+    }
+
+    /** Creates the directory if it is missing, and labels it. */
+    public void claim(DiskLabel label) throws IOException {
+        Files.createDirectories(path);
+        lock();
+        write(label);
+        Files.deleteIfExists(replacementRequest());
+        DirectoryFsync.sync(path);
+    }
+
+    /**
+     * Keeps other processes out until {@link #unlock}.
+     *
+     * @throws ConfigException if another process uses the disk, or another user owns it
+     */
+    public void lock() throws IOException {
+        if (lock == null) {
+            Path label = path.resolve(LABEL);
+            if (Files.exists(label) && !Files.getOwner(label).equals(Files.getOwner(Path.of("/proc/self")))) {
+                // Files that root created here would keep the server's own user from starting.
+                throw new ConfigException(
+                        path + " belongs to the user " + Files.getOwner(label) + ": run this command as that user");
+            }
+            FileChannel file =
+                    FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            try {
+                if (file.tryLock() == null) {
+                    throw new ConfigException(path + " is in use by another process: stop the server that runs on it");
+                }
+            } catch (IOException | RuntimeException e) {
+                file.close();
+                throw e;
+            }
+            lock = file;
+        }
+    }
+
+    /** Closes the lock's file, which would keep the disk from being unmounted. */
+    public void unlock() throws IOException {
+        FileChannel held = lock;
+        lock = null;
+        if (held != null) {
+            held.close();
+        }
+    }
+
+    /** Writes the files with which Ceph's and Spirula's programs reach the cluster as its administrator. */
+    public void writeClientFiles(Membership membership, Keyring admin) throws IOException {
+        write(path.resolve(KEYRING), admin.print());
+        write(conf(), """
+                # spirula server replaces this file when the monitors change.
+                [global]
+                fsid = %s
+                mon_host = %s
+
+                [client.admin]
+                keyring = %s,/etc/ceph/%s
+                """.formatted(
+                        membership.fsid(),
+                        membership.monHost(),
+                        path.resolve(KEYRING).toString().replaceAll("[\\\\#;]", "\\\\$0"),
+                        KEYRING));
+    }
+
+    public boolean hasMonitor() {
+        return Files.isDirectory(monitor());
+    }
+
+    /** Creates a monitor's store in place of any earlier one. */
+    public void createMonitor(MonMap map, Keyring keys) throws IOException {
+        deleteMonitor();
+        Path partial = path.resolve(PARTIAL_MONITOR);
+        try (RocksKeyValueStore store = RocksKeyValueStore.create(partial.resolve(STORE))) {
+            MonDaemon.makeStore(store, map, keys);
+        }
+        DirectoryFsync.sync(partial);
+        Files.move(partial, monitor(), StandardCopyOption.ATOMIC_MOVE);
+        DirectoryFsync.sync(path);
+    }
+
+    public void deleteMonitor() throws IOException {
+        Path partial = path.resolve(PARTIAL_MONITOR);
+        DirectoryTreeDeleter.delete(partial);
+        if (hasMonitor()) {
+            Files.move(monitor(), partial, StandardCopyOption.ATOMIC_MOVE);
+            DirectoryFsync.sync(path);
+            DirectoryTreeDeleter.delete(partial);
+        }
+    }
+
+    /** Opens the store of the disk's monitor, which must not run. */
+    public RocksKeyValueStore openMonitor() {
+        return RocksKeyValueStore.open(monitor().resolve(STORE));
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

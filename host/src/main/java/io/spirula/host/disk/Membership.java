@@ -1,0 +1,79 @@
+package io.spirula.host.disk;
+
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a machine needs to take part in its cluster. Each of its disks has a copy.
+ *
+ * @param host the machine's name in the CRUSH map
+ * @param address the machine's last IP address
+ * @param monitorPort the first of the ports for its monitors
+ * @param key the cephx key of {@link #CLIENT}, in Base64
+ * @param monHost the monitors' last known addresses
+ * @param layout the layout with which this machine has created the cluster; empty if it has joined one
+ * @param recoveries a unique name for each time that {@code spirula recover} has dropped monitors, oldest first
+ */
+public record Membership(
+        Uuid fsid,
+        String host,
+        String address,
+        int monitorPort,
+        String key,
+        String monHost,
+        String layout,
+        List<String> recoveries) {
+    /** The name under which servers manage their cluster. */
+    public static final EntityName CLIENT = EntityName.client("spirula-server");
+
+    /** The number of ports for monitors. A monitor is added before another is removed, so some are spare. */
+    public static final int MONITOR_PORTS = 8;
+
+    /** The start of the name of a recovery from monitor stores that may have been outdated. */
+    private static final String FORCED = "forced-";
+
+    /** Returns whether an address is one of those that the machine has for its monitors. */
+    public boolean isHere(EntityAddr monitor) {
+        int slot = monitor.port() - monitorPort;
+        return monitor.host().equals(address) && slot >= 0 && slot < MONITOR_PORTS;
+    }
+
+    /** Returns whether this machine has created the cluster. */
+    public boolean isFounder() {
+        return !layout.isEmpty();
+    }
+
+    public Membership at(String newAddress, int newMonitorPort) {
+        return new Membership(fsid, host, newAddress, newMonitorPort, key, monHost, layout, recoveries);
+    }
+
+    public Membership withMonHost(String addresses) {
+        return new Membership(fsid, host, address, monitorPort, key, addresses, layout, recoveries);
+    }
+
+    public Membership withRecovery(Uuid name, boolean isForced) {
+        List<String> all = new ArrayList<>(recoveries);
+        all.add((isForced ? FORCED : "") + name);
+        return new Membership(fsid, host, address, monitorPort, key, monHost, layout, List.copyOf(all));
+    }
+
+    /** Returns whether all recoveries of {@code other} are also in this history. */
+    public boolean continues(Membership other) {
+        return recoveries.containsAll(other.recoveries);
+    }
+
+    /** Returns whether a disk may have maps that contradict those of this cluster. */
+    public boolean excludes(Membership other) {
+        return !continues(other)
+                || recoveries.stream().anyMatch(name -> name.startsWith(FORCED) && !other.recoveries.contains(name));
+    }
+
+    /** Leaves out the key. */
+    @Override
+    public String toString() {
+        return host + " in cluster " + fsid;
+    }
+}

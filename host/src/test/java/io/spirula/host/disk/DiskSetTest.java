@@ -1,0 +1,141 @@
+package io.spirula.host.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.types.Uuid;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DiskSetTest {
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final Membership cluster = newCluster();
+
+    @TempDir
+    Path temp;
+
+    private Membership newCluster() {
+        return new Membership(
+                Uuid.random(random), "one", "fd00::1", 7482, "a+/key==", "[v2:[fd00::1]:7482]", "2+2", List.of());
+    }
+
+    private Path disk(String name, Membership membership) throws IOException {
+        return disk(name, new DiskLabel(membership, Uuid.random(random), 0, DiskLabel.Stage.READY, 1));
+    }
+
+    private Path disk(String name, DiskLabel label) throws IOException {
+        Path path = Files.createDirectory(temp.resolve(name));
+        new DiskDirectory(path).write(label);
+        return path;
+    }
+
+    private static void assertRefused(String words, Path... directories) {
+        assertThatThrownBy(() -> DiskSet.examine(List.of(directories)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(words);
+    }
+
+    @Test
+    void aDirectoryWithOtherFilesIsRefusedAndUntouched() throws IOException {
+        Files.createFile(temp.resolve("photo.jpg"));
+        assertRefused("such as 'photo.jpg'", temp);
+        assertThat(temp.toFile().list()).containsExactly("photo.jpg");
+    }
+
+    @Test
+    void aNewFileSystemAndAMissingDirectoryAreEmpty() throws Exception {
+        Files.createDirectories(temp.resolve("a/lost+found"));
+        DiskSet disks = DiskSet.examine(List.of(temp.resolve("a"), temp.resolve("b")));
+        assertThat(disks.all()).allMatch(disks::isEmpty);
+    }
+
+    @Test
+    void theDiskOfAnotherClusterIsNamed() throws IOException {
+        assertRefused(
+                "stranger belongs to the cluster",
+                disk("stranger", newCluster()),
+                disk("a", cluster),
+                disk("b", cluster));
+    }
+
+    @Test
+    void aDiskCountsOnlyOnce() throws IOException {
+        DiskLabel label = new DiskLabel(cluster, Uuid.random(random), 0, DiskLabel.Stage.READY, 0);
+        Path disk = disk("a", label);
+        assertRefused("name each disk once", disk, Files.createSymbolicLink(temp.resolve("link"), disk));
+        assertRefused("name each disk once", disk, disk.resolve("inner"));
+        assertRefused("copies of one disk", disk, disk("copy", label));
+    }
+
+    @Test
+    void aDamagedOrLostLabelCostsOnlyItsDisk() throws Exception {
+        Path label = disk("a", cluster).resolve("spirula.label");
+        Files.writeString(label, Files.readString(label).replace("osd=0", "osd=1"));
+        Files.createDirectories(temp.resolve("b/osd"));
+        DiskSet disks = DiskSet.examine(List.of(temp.resolve("a"), temp.resolve("b"), disk("c", cluster)));
+        assertThat(disks.problems()).hasSize(2);
+        assertThat(disks.all()).noneMatch(disks::isEmpty);
+        assertThat(disks.membership()).contains(cluster);
+    }
+
+    @Test
+    void anInterruptedCreationIsNoCluster() throws Exception {
+        Path disk = disk("a", new DiskLabel(cluster, Uuid.random(random), 0, DiskLabel.Stage.FOUNDING, 0));
+        assertThat(DiskSet.examine(List.of(disk)).membership()).isEmpty();
+    }
+
+    @Test
+    void aDiskReturnsAfterARecoveryUnlessThatWasForcedOrItHasItsOwn() throws Exception {
+        Membership recovered = cluster.withRecovery(Uuid.random(random), false);
+        Path old = disk("old", cluster);
+        Path kept = disk("kept", recovered);
+        Path forced = disk("forced", cluster.withRecovery(Uuid.random(random), true));
+        DiskSet reunited = DiskSet.examine(List.of(old, kept));
+        assertThat(reunited.problems()).isEmpty();
+        assertThat(reunited.membership()).contains(recovered);
+        assertThat(DiskSet.examine(List.of(old, forced)).problems())
+                .singleElement()
+                .asString()
+                .contains("old cannot be used");
+        assertRefused("recovered without each other", kept, forced);
+    }
+
+    @Test
+    void theMachineRemembersThatOtherDisksWereRecovered() {
+        MachineNotes notes = new MachineNotes(temp.resolve("notes"));
+        notes.requireNotLeftBehind(cluster);
+        Membership recovered = cluster.withRecovery(Uuid.random(random), false);
+        notes.noteRecoveries(recovered);
+        notes.requireNotLeftBehind(recovered);
+        assertThatThrownBy(() -> notes.requireNotLeftBehind(cluster)).hasMessageContaining("outdated");
+    }
+
+    @Test
+    void aHangingDiskBecomesUnusable() throws Exception {
+        DiskSet disks = DiskSet.examine(List.of(disk("a", cluster), disk("b", cluster)));
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        assertThat(disks.onEach(disks.all().subList(0, 1), Duration.ZERO, _ -> answer.join()))
+                .isEmpty();
+        answer.complete(true);
+        assertThat(disks.labels()).containsOnlyKeys(disks.all().getLast());
+    }
+
+    @Test
+    void aMountPointOfFstabMustBeMounted() {
+        List<String> fstab = List.of(
+                "/dev/a / ext4", "#/dev/b /srv/old xfs", "/dev/c none swap", "/dev/d /srv/disk\\0401 xfs nofail");
+        Path directory = Path.of("/srv/disk 1/data");
+        assertThat(Devices.missingMount(directory, fstab, List.of())).contains(Path.of("/srv/disk 1"));
+        assertThat(Devices.missingMount(directory, fstab, List.of(fstab.getLast())))
+                .isEmpty();
+        assertThat(Devices.missingMount(Path.of("/srv/old"), fstab, List.of())).isEmpty();
+    }
+}

@@ -1,0 +1,284 @@
+package io.spirula.simulator.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityName;
+import io.spirula.host.plan.ClusterCommand;
+import io.spirula.host.plan.ClusterState;
+import io.spirula.host.plan.FaultTolerance;
+import io.spirula.host.plan.KnownDisk;
+import io.spirula.host.plan.Layout;
+import io.spirula.host.plan.MonitorPlan;
+import io.spirula.host.plan.PgSummary;
+import io.spirula.host.plan.PoolPlan;
+import io.spirula.host.plan.RecoveryPlan;
+import io.spirula.it.support.Tier;
+import io.spirula.librados.AsyncRados;
+import io.spirula.mon.auth.JoinKeyNames;
+import io.spirula.mon.daemon.StoppedMonitor;
+import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimMonitor;
+import io.spirula.simulator.SimOsd;
+import io.spirula.simulator.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the decisions of {@code spirula server} on simulated clusters, under checked clients. */
+@Tag(Tier.CI)
+class ServerPlansTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private final Simulation simulation = new Simulation(1);
+
+    /** A cluster whose OSDs wait to be added. OSD n is on host n modulo the number of hosts. */
+    private final class Site {
+        final SimCluster cluster;
+        final AsyncRados admin;
+        final List<PoolWorkload> loads = new ArrayList<>();
+
+        Site(int monitors, int osds, int hosts, Layout layout, int... first) {
+            cluster = new SimCluster(
+                    simulation,
+                    monitors,
+                    osds,
+                    hosts,
+                    new TreeMap<>(Map.of(
+                            "osd pool default size",
+                            Integer.toString(Math.min(first.length, 3)),
+                            "osd pool default min size",
+                            "0",
+                            "mgr/balancer/active",
+                            "false")));
+            cluster.osds().forEach(SimOsd::crash);
+            admin = await(cluster.connect(new SimHost(simulation, "server"))).async();
+            add(first);
+            // The dashboard would listen on a real port.
+            PoolPlan.creation(layout, first.length).stream()
+                    .flatMap(List::stream)
+                    .filter(command -> !command.prefix().startsWith("mgr"))
+                    .forEach(this::run);
+            if (layout.isErasure()) { // Unlike a gateway, the checked clients overwrite parts of objects.
+                run(ClusterCommand.of(
+                        "osd pool set", "pool", GatewayPools.DATA, "var", "allow_ec_overwrites", "val", "true"));
+            }
+            for (String pool : List.of(GatewayPools.DATA, GatewayPools.INDEX)) {
+                loads.add(new PoolWorkload(
+                        cluster, await(admin.ioCtx(pool)), pool(pool).isErasure()));
+                loads.getLast().fill(50);
+            }
+            loads.forEach(load -> load.sessions.getFirst().start());
+            settle();
+            assertThat(loads).allMatch(load -> load.takeWaits().operations() > 0);
+        }
+
+        void add(int... osds) {
+            for (int id : osds) {
+                SimOsd osd = cluster.osds().get(id);
+                osd.restart();
+                assertThat(simulation.runUntil(osd::isActive, PATIENCE)).isTrue();
+                run(new KnownDisk(id, cluster.osdMap().osd(id).uuid(), osd.crushHost(), "sd" + id, "/disk " + id)
+                        .register());
+            }
+        }
+
+        void run(ClusterCommand command) {
+            await(admin.monCommand(command.json(), command.input())).orThrow();
+        }
+
+        ClusterState state() {
+            return await(ClusterState.read(admin));
+        }
+
+        PgPool pool(String name) {
+            return Objects.requireNonNull(cluster.osdMap().pool(cluster.osdMap().poolId(name)));
+        }
+
+        /** Follows the plan, as a server that is often killed between two commands, until nothing is left to do. */
+        void settle() {
+            RandomGenerator random = simulation.newRandom();
+            for (int round = 0, quiet = 0; quiet < 3; round++) {
+                assertThat(round).as(cluster::state).isLessThan(200);
+                ClusterState before = state();
+                List<ClusterCommand> due = PoolPlan.next(before);
+                due.stream().takeWhile(_ -> random.nextInt(10) > 0).forEach(this::run);
+                simulation.runFor(Duration.ofSeconds(2));
+                before.map()
+                        .pools()
+                        .forEach((id, pool) -> assertThat(
+                                        Objects.requireNonNull(cluster.osdMap().pool(id))
+                                                .minSize())
+                                .isGreaterThanOrEqualTo(pool.minSize()));
+                boolean isClean = await(PgSummary.read(admin)).stream()
+                        .allMatch(pg -> pg.states().contains("clean"));
+                quiet = due.isEmpty() && isClean ? quiet + 1 : 0;
+            }
+        }
+
+        /** Returns the state after {@link MonitorPlan} has had its way, beginning with monitors on the given disks. */
+        ClusterState withPlannedMonitors(int... first) {
+            ClusterState real = state();
+            Map<String, EntityAddr> monitors = new LinkedHashMap<>();
+            IntStream.of(first)
+                    .forEach(osd -> monitors.put(
+                            KnownDisk.monitorName(real.map().osd(osd).uuid()), EntityAddr.NONE));
+            for (int step = 0; step < 20; step++) {
+                var state = new ClusterState(
+                        real.map(), Map.copyOf(monitors), List.copyOf(monitors.keySet()), real.records(), Map.of());
+                MonitorPlan plan = MonitorPlan.of(state);
+                plan.addition().ifPresent(disk -> monitors.put(disk.monitor(), EntityAddr.NONE));
+                plan.removal()
+                        .ifPresent(command -> monitors.remove(
+                                String.valueOf(command.arguments().get("name"))));
+                assertThat(monitors.size()).isGreaterThanOrEqualTo(first.length);
+                if (monitors.equals(state.monitors())) {
+                    return state;
+                }
+            }
+            throw new AssertionError("the monitors keep moving");
+        }
+
+        void readAll() {
+            loads.forEach(load -> load.sessions.getFirst().stop());
+            assertThat(simulation.runUntil(
+                            () -> loads.stream()
+                                    .allMatch(load -> load.sessions.getFirst().isIdle()),
+                            PATIENCE))
+                    .as(cluster::state)
+                    .isTrue();
+            loads.forEach(PoolWorkload::readAll);
+        }
+    }
+
+    private <T> T await(CompletableFuture<T> future) {
+        return simulation.await(future, PATIENCE);
+    }
+
+    @Test
+    void oneHostGrowsToFourAndIsLost() {
+        int[] first = {0, 4, 8, 12};
+        Site site = new Site(1, 13, 4, Layout.forDisks(4), first);
+        List<FaultTolerance> hosts = new ArrayList<>();
+        for (int[] further : new int[][] {{1, 2}, {5, 6}, {3}}) {
+            site.add(further);
+            site.settle();
+            ClusterState state = site.withPlannedMonitors(first);
+            assertThat(FaultTolerance.ofDisks(state)).isEqualTo(new FaultTolerance(1, 2));
+            hosts.add(FaultTolerance.ofHosts(state));
+        }
+        assertThat(hosts).containsExactly(new FaultTolerance(0, 0), new FaultTolerance(0, 1), new FaultTolerance(1, 1));
+        IntStream.of(first).mapToObj(site.cluster.osds()::get).forEach(SimOsd::crash);
+        site.readAll();
+    }
+
+    @Test
+    void oneDiskGrowsToThreeCopies() {
+        Site site = new Site(1, 3, 1, Layout.forDisks(1), 0);
+        site.add(1);
+        site.settle();
+        assertThat(site.pool(GatewayPools.DATA).minSize()).isEqualTo(2);
+        assertThat(FaultTolerance.ofDisks(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(0, 1));
+        site.add(2);
+        site.settle();
+        assertThat(FaultTolerance.ofDisks(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1));
+        site.cluster.osds().getFirst().crash();
+        site.readAll();
+    }
+
+    @Test
+    void halfOfTheDisksKnowEveryDecisionAndEveryWrite() {
+        Site site = new Site(4, 4, 1, Layout.forDisks(4), 0, 1, 2, 3);
+        List<SimMonitor> monitors = site.cluster.monitors();
+        monitors.getFirst().crash(); // It would lead after the recovery, with an outdated store.
+        site.run(ClusterCommand.putRecord("late", true));
+        site.loads.forEach(load -> load.sessions.getFirst().startBurst());
+        simulation.runFor(Duration.ofMillis(2));
+        site.cluster.crash();
+
+        MonMap all = StoppedMonitor.read(monitors.get(1).store()).map();
+        for (SimMonitor kept : monitors.subList(0, 2)) {
+            StoppedMonitor.adopt(
+                    kept.store(), all.without("c").without("d").withEpoch(all.epoch() + 1, all.lastChanged()));
+            kept.restart();
+        }
+        site.add(0, 1);
+        assertThat(site.state().records()).containsKey("late");
+        assertThat(StoppedMonitor.read(monitors.getFirst().store()).committedEpoch())
+                .isEqualTo(all.epoch() + 1);
+        for (int round = 0; round < 10; round++) {
+            await(RecoveryPlan.next(site.admin, site.state(), List.of(2, 3), await(PgSummary.read(site.admin))))
+                    .forEach(site::run);
+            simulation.runFor(Duration.ofSeconds(5));
+        }
+        site.readAll();
+
+        monitors.subList(2, 4).forEach(SimMonitor::restart);
+        site.add(2, 3);
+        site.settle();
+        assertThat(site.state().quorum()).containsExactly("a", "b");
+        assertThat(site.pool(GatewayPools.DATA).minSize()).isEqualTo(3);
+        site.readAll();
+    }
+
+    @Test
+    void aRecoveryFromAnOutdatedDiskGivesNothingUp() {
+        Site site = new Site(1, 4, 1, Layout.forDisks(4), 0, 1, 2, 3);
+        site.cluster.osds().getFirst().crash();
+        site.loads.forEach(load -> load.fill(100));
+        site.cluster.osds().subList(2, 4).forEach(SimOsd::crash);
+        site.add(0);
+        for (int round = 0; round < 10; round++) {
+            List<ClusterCommand> due = await(
+                    RecoveryPlan.next(site.admin, site.state(), List.of(2, 3), await(PgSummary.read(site.admin))));
+            assertThat(due).map(ClusterCommand::prefix).doesNotContain("osd lost");
+            due.forEach(site::run);
+            simulation.runFor(Duration.ofSeconds(5));
+        }
+        site.add(2, 3);
+        site.settle();
+        site.readAll();
+    }
+
+    @Test
+    void clientsLeaveAMonitorWhoseDiskHangs() {
+        SimCluster cluster = new SimCluster(simulation, 3, 1, 1, new TreeMap<>());
+        assertThat(simulation.runUntil(cluster::isClean, PATIENCE)).isTrue();
+        AsyncRados client = await(cluster.clientWithoutTimeouts(new SimHost(simulation, "client"))
+                        .monHost("v2:10.0.0.1:3300")
+                        .connectAsync())
+                .async();
+        cluster.monitors().getFirst().disk().hang();
+        assertThat(await(client.monCommand(ClusterCommand.putRecord("key", 1).json()))
+                        .code())
+                .isZero();
+    }
+
+    @Test
+    void theMonitorsRemoveAJoinKeyWhenItExpires() {
+        SimCluster cluster = new SimCluster(simulation, 1, new TreeMap<>());
+        AsyncRados client =
+                await(cluster.connect(new SimHost(simulation, "client"))).async();
+        EntityName name = JoinKeyNames.until(cluster.operator().now().plusSeconds(60));
+        await(client.monCommand(
+                        ClusterCommand.of("auth add", "entity", name.toString()).json()))
+                .orThrow();
+        simulation.runFor(Duration.ofSeconds(50));
+        assertThat(cluster.leader().daemon().auth().entities()).containsKey(name);
+        simulation.runFor(Duration.ofSeconds(20));
+        assertThat(cluster.leader().daemon().auth().entities()).doesNotContainKey(name);
+    }
+}
