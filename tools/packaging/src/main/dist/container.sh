@@ -1,6 +1,7 @@
 #!/bin/sh
 # The entry point of Spirula's container image. `mon NAME` and `osd ID` create the daemon's store on the first start, and
 # then exec the daemon. Any other arguments run a command of bin/.
+# Without arguments, it runs `spirula server` on the image's volume; `server ARGUMENT...` gives that other disks.
 # A daemon reads /etc/ceph/ceph.conf and keeps its data in /var/lib/ceph.
 set -eu
 home=$(dirname "$(dirname "$(readlink -f "$0")")")
@@ -27,10 +28,8 @@ case ${1:-} in
     fi
     exec "$home/bin/ceph-$kind" -i "$id" -f "$@"
     ;;
-  '')
-    echo "spirula: mon NAME, osd ID, or a command: $(cd "$home/bin" && echo *)" >&2
-    exit 2
-    ;;
+  '') exec "$home/bin/spirula" server /var/lib/ceph/server ;;
+  server | token | replace-disk | recover) exec "$home/bin/spirula" "$@" ;;
   *)
     command=$1
     shift

@@ -6,6 +6,7 @@ shift 3
 case "$cache $*" in
   radosgw\ *--standalone*) cache=radosgw-standalone ;; # It needs other classes than a gateway on a cluster.
   radosgw-admin\ *bucket\ import*) kind=client ;; # It may run for hours.
+  spirula\ server\ * | spirula\ recover\ *) cache=spirula-server kind=daemon ;;
 esac
 
 # shellcheck source=jdk.sh
@@ -55,8 +56,14 @@ case $kind in
   client) options="$options -XX:+UseSerialGC -Xmx2g" ;;
   daemon)
     # A full collection of the serial collector stops an OSD for most of a second after each million writes, because their
-    # log entries fill the old generation. G1's regions are so large that buffers of 4 MiB are ordinary objects.
-    options="$options -XX:+UseG1GC -XX:G1HeapRegionSize=16m -Xms256m -XX:MaxTenuringThreshold=1"
+    # log entries fill the old generation.
+    options="$options -XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=1"
+    # Memory follows use. By default, G1 would grow the heap to eight times its live objects, and keep that. This heap grows
+    # in small steps if it is nearly full or the collector is busy. An idle daemon asks for the collection that shrinks it.
+    options="$options -Xms32m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=60"
+    options="$options -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=2"
+    options="$options -XX:+ExplicitGCInvokesConcurrent -XX:TrimNativeHeapInterval=20000"
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" # Each arena keeps memory that RocksDB has freed.
     # The heap has at most 2 GiB, and less under a lower memory limit, such as a container's. A daemon's buffers and queues
     # follow its heap. Each share gives 2 GiB with the MemoryMax of the daemon's unit. -Xmx overrides both options.
     case $cache in
@@ -78,13 +85,23 @@ case $kind in
       options="$options $lazy -XX:Tier4InvocationThreshold=15000 -XX:Tier4CompileThreshold=60000"
       options="$options -XX:Tier4BackEdgeThreshold=200000"
     fi
-    if [ "$cache" = ceph-osd ]; then
-      # G1 would grow the heap to eight times its live objects. This one has room for full logs and caches, and grows only
-      # if it is nearly full or the collector takes a sixth of the time. What survives one collection is mostly log entries.
-      options="$options -Xms288m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=10 -XX:MaxTenuringThreshold=0"
-      options="$options -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=30"
-      options="$options -XX:G1ExpandByPercentOfAvailable=4" # By default, a few slow collections add 100 MB at once.
-      export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" # Each arena keeps memory that RocksDB has freed.
+    if [ "$cache" = ceph-osd ]; then # What survives one collection is mostly log entries.
+      options="$options -XX:MaxTenuringThreshold=0"
+    fi
+    if [ "$cache" = spirula-server ]; then
+      options="$options -XX:+UseCompactObjectHeaders -XX:ErgoHeapSizeLimit=8g"
+      previous=
+      for word; do # The heap gets its share of --memory. The program refuses a value that is malformed or too small.
+        case "$previous $word" in
+          '--memory '* | *' --memory='*)
+            mib=$(printf '%s\n' "${word#--memory=}" |
+              sed -nE 's/^([1-9][0-9]{0,6})[Mm]i?B?$/\1/p; s/^([1-9][0-9]{0,6})[Gg]i?B?$/\1*1024/p')
+            mib=$((${mib:-0} * share / 100))
+            options="$options -Xmx$((mib < 64 ? 64 : mib > 30000 ? 30000 : mib))m"
+            ;;
+        esac
+        previous=$word
+      done
     fi
     if [ "$cache" = ceph-osd ] || [ "$cache" = ceph-mds ] || [ "$cache" = radosgw ]; then
       # These daemons' time goes into CPU cache misses, which smaller objects and larger pages make rarer.
@@ -106,21 +123,22 @@ words=$IFS IFS=:
 for jar in $jars; do
   case $kind/$cache/$jar in
     short/*/logback-* | client/*/logback-*) continue ;;
-    daemon/ceph-mon/* | daemon/radosgw*) ;;
-    */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large, and only these two daemons need them.
-    */bootstrap-* | */marked-* | */preact-* | */uplot-*) continue ;; # Only these two daemons serve the console.
-    */nimbus-jose-jwt-*) continue ;; # Only these two daemons verify the tokens of identity providers.
+    daemon/ceph-mon/* | daemon/radosgw* | daemon/spirula-server/*) ;;
+    */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large, and only these daemons need them.
+    */bootstrap-* | */marked-* | */preact-* | */uplot-*) continue ;; # Only these daemons serve the console.
+    */nimbus-jose-jwt-*) continue ;; # Only these daemons verify the tokens of identity providers.
   esac
   case $kind/$cache/$jar in
-    daemon/radosgw*) ;;
+    daemon/radosgw* | daemon/spirula-server/*) ;;
     */kafka-clients-* | */netty-tcnative-*) continue ;; # Only gateways need these, and each jar delays a start.
   esac
   path=$path:$home/lib/$jar used=${used:+$used:}$jar
 done
-if [ "$cache" = ceph-mds ] && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/use/cephfs-hooks.md
+runs() { [ "$cache" = "$1" ] || [ "$cache" = spirula-server ]; }
+if runs ceph-mds && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/use/cephfs-hooks.md
   path="$path:$home/lib/fs-hooks/*"
 fi
-if [ "$cache" = ceph-osd ] && [ -d "$home/lib/rados-classes" ]; then # jars with object classes, see docs/use/object-classes.md
+if runs ceph-osd && [ -d "$home/lib/rados-classes" ]; then # jars with object classes, see docs/use/object-classes.md
   path="$path:$home/lib/rados-classes/*" # The JVM expands the wildcard.
 fi
 # The JVM does not always notice that a jar has changed since its AOT cache was created, and then runs the old classes.

@@ -1,7 +1,9 @@
 package io.spirula.tools.deploy;
 
 import io.spirula.common.config.ConfigException;
+import io.spirula.librados.RadosException;
 import io.spirula.tools.cli.PicocliProgram;
+import io.spirula.tools.launch.ServerCommands;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,12 +17,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code spirula} command, which builds and maintains a cluster on several hosts. */
+/** The {@code spirula} command, which runs a server, or builds and maintains a cluster of separate daemons. */
 @Command(
         name = "spirula",
+        subcommands = {
+            ServerCommands.Serve.class,
+            ServerCommands.Token.class,
+            ServerCommands.ReplaceDisk.class,
+            ServerCommands.Recover.class
+        },
         description = {
-            "Builds and maintains a cluster on several hosts, as docs/operate/operations.md explains.",
-            "Runs as root on a host with a monitor, and reaches the other hosts by ssh as root.",
+            "server, token, replace-disk and recover run a machine in one process: see docs/operate/server.md.",
+            "The other commands maintain a cluster of separate daemons: see docs/operate/operations.md.",
+            "They run as root on a host with a monitor, and reach the other hosts by ssh as root.",
             "Each command can be repeated, and completes the work of an interrupted one."
         })
 public final class Spirula {
@@ -42,7 +51,9 @@ public final class Spirula {
         try (RadosCommandClient cluster = new RadosCommandClient(CONF)) {
             Deployment deployment = new Deployment(cluster, SshHost::at, out, Spirula::second);
             return PicocliProgram.run(new Spirula(deployment, SshHost.local()), words, out, err, (failure, _, _) -> {
-                if (!(failure instanceof DeployException || failure instanceof ConfigException)) {
+                if (!(failure instanceof DeployException
+                        || failure instanceof ConfigException
+                        || failure instanceof RadosException)) {
                     throw failure;
                 }
                 err.println("spirula: " + failure.getMessage());

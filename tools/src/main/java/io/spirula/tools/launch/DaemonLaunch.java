@@ -7,6 +7,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.types.EntityType;
+import io.spirula.host.daemon.IdleMemoryRelease;
 import io.spirula.tools.cli.ProgramVersion;
 import java.util.List;
 import java.util.function.ToIntBiFunction;
@@ -21,6 +22,7 @@ final class DaemonLaunch {
     /** Runs the program, and ends the process with its exit code. */
     static void launch(String[] args, EntityType type, ToIntBiFunction<List<String>, DaemonLogControl> daemon) {
         System.getProperties().putIfAbsent(ReportedCephVersion.SPIRULA_VERSION_PROPERTY, ProgramVersion.number());
+        IdleMemoryRelease.start(1);
         System.exit(run(List.of(args), type, daemon));
     }
 

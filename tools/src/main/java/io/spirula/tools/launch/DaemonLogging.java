@@ -54,6 +54,19 @@ public final class DaemonLogging extends ContextAwareBase implements Configurato
         return new LogbackLog(root.getLoggerContext(), targets);
     }
 
+    /**
+     * Sets up the log of a process with several daemons. It goes to standard error, because a file might be on a disk
+     * that hangs, and each line names its daemon.
+     */
+    static DaemonLogControl startShared(boolean isVerbose) {
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        LogTargets.SHARED.open(root);
+        root.setLevel(isVerbose ? Level.INFO : Level.WARN);
+        root.getLoggerContext().getLogger("io.spirula.host").setLevel(Level.INFO);
+        root.getLoggerContext().getLogger("org.apache.kafka").setLevel(Level.ERROR);
+        return new LogbackLog(root.getLoggerContext(), LogTargets.SHARED);
+    }
+
     /** The log of this process, implemented by logback. */
     record LogbackLog(LoggerContext context, LogTargets targets) implements DaemonLogControl {
         private static final Map<String, String> PACKAGES = Map.ofEntries(

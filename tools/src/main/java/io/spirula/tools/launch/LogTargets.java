@@ -9,15 +9,18 @@ import static io.spirula.common.config.GlobalConf.LOG_TO_STDERR;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import io.spirula.common.config.Config;
 import io.spirula.common.daemon.DaemonMainRunner;
+import io.spirula.host.daemon.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,12 +32,16 @@ import org.jspecify.annotations.Nullable;
  * @param file the path of the log file, or null for none
  * @param stderr the lowest level that is written to standard error
  * @param prefix the prefix of lines on standard error
+ * @param namesDaemon whether each line has the name of its daemon
  */
-record LogTargets(@Nullable String file, Level stderr, String prefix) {
+record LogTargets(@Nullable String file, Level stderr, String prefix, boolean namesDaemon) {
     private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXX} %-5level %logger{0}: %msg%n%ex{20}";
 
     /** The destinations for programs that log only errors, to standard error. */
-    static final LogTargets ERRORS = new LogTargets(null, Level.ERROR, "");
+    static final LogTargets ERRORS = new LogTargets(null, Level.ERROR, "", false);
+
+    /** The destinations for a process with several daemons. */
+    static final LogTargets SHARED = new LogTargets(null, Level.TRACE, "", true);
 
     /**
      * Returns the targets according to {@code log_file}, {@code log_to_file}, {@code log_to_stderr},
@@ -49,7 +56,7 @@ record LogTargets(@Nullable String file, Level stderr, String prefix) {
         Level stderr = config.ifSet(LOG_TO_STDERR).orElse(toFile && !hasFile)
                 ? Level.TRACE
                 : config.ifSet(ERR_TO_STDERR).orElse(!toFile) ? Level.ERROR : Level.OFF;
-        return new LogTargets(hasFile && toFile ? file : null, stderr, config.get(LOG_STDERR_PREFIX));
+        return new LogTargets(hasFile && toFile ? file : null, stderr, config.get(LOG_STDERR_PREFIX), false);
     }
 
     /** Opens the destinations of the log, which replace the current ones. */
@@ -84,11 +91,16 @@ record LogTargets(@Nullable String file, Level stderr, String prefix) {
         });
     }
 
-    private static void start(Logger root, OutputStreamAppender<ILoggingEvent> appender, String pattern) {
+    private void start(Logger root, OutputStreamAppender<ILoggingEvent> appender, String pattern) {
         LoggerContext context = root.getLoggerContext();
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        PatternLayout layout = new PatternLayout();
+        layout.setContext(context);
+        layout.getInstanceConverterMap().put("daemon", DaemonName::new);
+        layout.setPattern(namesDaemon ? pattern.replace("%logger", "%daemon %logger") : pattern);
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);
-        encoder.setPattern(pattern);
+        encoder.setLayout(layout);
         encoder.start();
         appender.setContext(context);
         appender.setEncoder(encoder);
@@ -106,6 +118,13 @@ record LogTargets(@Nullable String file, Level stderr, String prefix) {
             boolean isShown = event.getLevel().isGreaterOrEqual(stderr)
                     && !event.getLoggerName().equals(DaemonMainRunner.class.getName());
             return isShown ? FilterReply.NEUTRAL : FilterReply.DENY;
+        }
+    }
+
+    private static final class DaemonName extends ClassicConverter {
+        @Override
+        public String convert(ILoggingEvent event) {
+            return Supervisor.currentDaemon(); // The appenders run on the thread that logs.
         }
     }
 }

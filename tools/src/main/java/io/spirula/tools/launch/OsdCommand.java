@@ -8,7 +8,6 @@ public final class OsdCommand {
     private OsdCommand() {}
 
     public static void main(String[] args) {
-        HeapPretouch.start();
         DaemonLaunch.launch(args, EntityType.OSD, OsdMain::run);
     }
 }

@@ -42,7 +42,7 @@ record ClusterCreator(ClusterDirectory clusterDir, ClusterSpec plan) {
     }
 
     private void fill() throws IOException {
-        clusterDir.createDirectories(plan);
+        clusterDir.createDirectories(plan.daemons());
         clusterDir.writeConf(plan, Uuid.random(RANDOM).toString());
         if (plan.gatewayPort() > 0) {
             clusterDir.writeGatewayConf(plan.gatewayPort(), secret(10), secret(20));
@@ -83,9 +83,8 @@ record ClusterCreator(ClusterDirectory clusterDir, ClusterSpec plan) {
     private static Map<String, String> capsOf(String daemon) {
         return switch (daemon.substring(0, daemon.indexOf('.'))) {
             case "osd" -> EntityAuth.OSD_CAPS;
-            case "mds" ->
-                Map.of("mds", "allow", "mgr", "allow profile mds", "mon", "allow profile mds", "osd", "allow rwx");
-            default -> Map.of("mgr", "allow rw", "mon", "allow rw", "osd", "allow rwx"); // The S3 gateway.
+            case "mds" -> EntityAuth.MDS_CAPS;
+            default -> EntityAuth.RGW_CAPS;
         };
     }
 

@@ -1,6 +1,7 @@
 package io.spirula.tools.vstart;
 
 import io.spirula.common.config.CephConf;
+import io.spirula.common.store.DirectoryTreeDeleter;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
  * a data directory for each daemon.
  */
 record ClusterDirectory(Path root) {
+    private static final int SERVER_DISKS = 4;
     private static final String DAEMONS = "vstart daemons";
     private static final String ACCESS_KEY = "vstart access key";
     private static final String SECRET_KEY = "vstart secret key";
@@ -40,7 +43,7 @@ record ClusterDirectory(Path root) {
     /** The names of the files and directories that belong to a cluster. All others are the user's. */
     private static final Pattern OWN_NAMES =
             Pattern.compile("ceph\\.conf|(daemons\\.)?keyring|run|log|crash|env|dashboard\\.password|client\\.rgw"
-                    + "|osd\\.\\d+|(mon|mds)\\.[a-z]");
+                    + "|server|osd\\.\\d+|(mon|mds)\\.[a-z]");
 
     Path conf() {
         return root.resolve("ceph.conf");
@@ -142,11 +145,6 @@ record ClusterDirectory(Path root) {
         return "http://127.0.0.1:" + gatewayPort();
     }
 
-    /** Returns the port of the last monitor. */
-    int monitorPort() {
-        return lastPort(String.valueOf(CephConf.load(conf()).raw("global", "mon host")));
-    }
-
     private int lastPort(String value) {
         Matcher port = Pattern.compile(".*(?::|port=)(\\d{1,5})\\b").matcher(value);
         if (!port.lookingAt()) {
@@ -155,9 +153,55 @@ record ClusterDirectory(Path root) {
         return Integer.parseInt(port.group(1));
     }
 
-    /** Replaces a daemon's port in the configuration file. */
-    void replacePort(int taken, int free) throws IOException {
-        writePrivately(conf(), Files.readString(conf()).replaceAll("(?<=:|port=)" + taken + "\\b", "" + free));
+    /** Writes the configuration of a cluster that {@code spirula server} runs with its ports from {@code port} on. */
+    void writeServerConf(int port, GatewayKeys keys) throws IOException {
+        writePrivately(conf(), """
+                # A cluster made by vstart. Upstream Ceph's clients can use it: ceph -c %1$s/ceph.conf -s
+                [global]
+                %2$s = %3$s
+                mon host = %4$s
+                run dir = %1$s/run
+                bluestore block size = %5$s
+                mon allow pool delete = true
+                %6$s
+                [client.admin]
+                keyring = %7$s/ceph.client.admin.keyring
+
+                [%8$s]
+                rgw frontends = beast endpoint=127.0.0.1:%9$d
+                %10$s = %11$s
+                %12$s = %13$s
+                """.formatted(
+                        root,
+                        DAEMONS,
+                        ClusterSpec.SERVER,
+                        IntStream.range(0, SERVER_DISKS)
+                                .mapToObj(i -> "[v2:127.0.0.1:" + (port + 2 + i) + "]")
+                                .collect(Collectors.joining(",")),
+                        shareOfDisk(SERVER_DISKS),
+                        diskWarning(),
+                        serverDisks().getFirst(),
+                        ClusterSpec.GATEWAY,
+                        port,
+                        ACCESS_KEY,
+                        keys.accessKey,
+                        SECRET_KEY,
+                        keys.secretKey));
+    }
+
+    private List<String> serverDisks() {
+        return IntStream.rangeClosed(1, SERVER_DISKS)
+                .mapToObj(i -> data(ClusterSpec.SERVER) + "/disk" + i)
+                .toList();
+    }
+
+    /** Returns the arguments of {@code spirula} for a server that listens on loopback only. */
+    List<String> serverArguments() {
+        List<String> arguments = new ArrayList<>(List.of("server", "-c", conf().toString()));
+        arguments.addAll(List.of("--rgw-frontends", "endpoint=127.0.0.1:" + gatewayPort()));
+        arguments.addAll(List.of("--public-addr", "127.0.0.1", "--mon-port", Integer.toString(gatewayPort() + 2)));
+        arguments.addAll(serverDisks());
+        return arguments;
     }
 
     /** Returns whether the paths in the configuration file lead to another directory. */
@@ -314,9 +358,9 @@ record ClusterDirectory(Path root) {
      * Creates the cluster's directories with access only for their owner, because the stores and logs contain keys and
      * data.
      */
-    void createDirectories(ClusterSpec plan) throws IOException {
+    void createDirectories(List<String> daemons) throws IOException {
         for (String name :
-                Stream.concat(Stream.of("run", "log"), plan.daemons().stream()).toList()) {
+                Stream.concat(Stream.of("run", "log"), daemons.stream()).toList()) {
             Files.setPosixFilePermissions(
                     Files.createDirectories(root.resolve(name)), PosixFilePermissions.fromString("rwx------"));
         }

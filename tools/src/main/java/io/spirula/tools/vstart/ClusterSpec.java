@@ -16,6 +16,9 @@ record ClusterSpec(
     /** The name of the S3 gateway's daemon. */
     static final String GATEWAY = "client.rgw";
 
+    /** The name of the one process of a cluster that {@code vstart demo} has created. */
+    static final String SERVER = "server";
+
     static String monitorName(int index) {
         return "mon." + (char) ('a' + index);
     }

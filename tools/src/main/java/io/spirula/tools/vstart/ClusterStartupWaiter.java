@@ -30,6 +30,9 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
      * @throws VstartException if a daemon ends or does not join within a minute
      */
     List<String> await(List<DaemonProcess> chosen) throws InterruptedException {
+        if (chosen.stream().anyMatch(DaemonProcess::isServer)) {
+            awaitGateway(chosen); // The server has written the keyring by then.
+        }
         List<String> troubles = awaitCluster(chosen);
         if (chosen.stream().anyMatch(d -> d.name().equals(ClusterSpec.GATEWAY))) {
             awaitGateway(chosen);
@@ -40,7 +43,7 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
     private void awaitGateway(List<DaemonProcess> chosen) throws InterruptedException {
         if (!awaitListener(clusterDir.gatewayPort(), TIMEOUT, () -> requireRunning(chosen))) {
             throw new VstartException("vstart: the S3 gateway does not listen after " + TIMEOUT.toSeconds() + " s: see "
-                    + clusterDir.log(ClusterSpec.GATEWAY));
+                    + clusterDir.root().resolve("log"));
         }
     }
 
@@ -115,7 +118,10 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
         private List<String> troubles = List.of();
 
         StartupWait(List<DaemonProcess> chosen) {
-            names = chosen.stream().map(DaemonProcess::name).toList();
+            names = chosen.stream()
+                    .filter(d -> !d.isServer())
+                    .map(DaemonProcess::name)
+                    .toList();
             whole = chosen.size() == daemons.size();
         }
 

@@ -111,6 +111,13 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
             String words = "--access-key " + keys.accessKey() + " --secret-key " + keys.secretKey();
             builder.environment().merge("CEPH_ARGS", words, (given, own) -> own + " " + given);
         }
+        if (isServer()) {
+            builder.environment()
+                    .keySet()
+                    .removeIf(variable -> variable.matches("(RGW_\\w+_KEY|SPIRULA_JOIN_TOKEN)(_FILE)?"));
+            builder.environment().put("RGW_ACCESS_KEY", clusterDir.gatewayKeys().accessKey());
+            builder.environment().put("RGW_SECRET_KEY", clusterDir.gatewayKeys().secretKey());
+        }
         Process process = builder.start();
         try (BufferedReader output = process.inputReader()) {
             if (output.readLine() == null) {
@@ -125,6 +132,9 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
      * special keyring for the daemon.
      */
     List<String> arguments() {
+        if (isServer()) {
+            return clusterDir.serverArguments();
+        }
         List<String> arguments =
                 new ArrayList<>(List.of("-i", id(), "-c", clusterDir.conf().toString(), "-f"));
         Path own = clusterDir.data(name).resolve("keyring");
@@ -206,7 +216,14 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
         return "its output and its log are empty";
     }
 
+    boolean isServer() {
+        return name.equals(ClusterSpec.SERVER);
+    }
+
     String program() {
+        if (isServer()) {
+            return "spirula";
+        }
         return name.equals(ClusterSpec.GATEWAY) ? "radosgw" : "ceph-" + name.substring(0, name.indexOf('.'));
     }
 

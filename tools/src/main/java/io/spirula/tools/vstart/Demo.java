@@ -45,45 +45,45 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
         Runnable progress = () -> out.printf(
                 "  %4d s  waiting for the cluster%n",
                 Duration.between(began, Instant.now()).toSeconds());
-        String dashboard;
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
                 DemoCluster cluster = new DemoCluster(clusterDir, bin, out)) {
             // Closing the timer ends this task, which only prints.
             var _ = timer.scheduleAtFixedRate(progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
             try {
-                dashboard = demonstrate(cluster, file);
+                demonstrate(cluster, file);
             } catch (VstartException | RadosException | UncheckedIOException | IOException e) {
                 throw cluster.explain(e);
             }
             cluster.keepRunning();
         }
-        printUsage(dashboard);
+        printUsage();
     }
 
-    /** Starts the cluster and its dashboard, and stores the file. Returns the dashboard's address and login. */
-    private String demonstrate(DemoCluster cluster, Path file) throws IOException, InterruptedException {
-        List<DaemonProcess> daemons = cluster.start();
-        ClusterStartupWaiter probe = new ClusterStartupWaiter(clusterDir, daemons);
-        probe.await(daemons.subList(0, 1));
+    private void demonstrate(DemoCluster cluster, Path file) throws IOException, InterruptedException {
+        List<DaemonProcess> server = List.of(cluster.start());
+        ClusterStartupWaiter probe = new ClusterStartupWaiter(clusterDir, server);
+        probe.await(server);
         try (Rados rados = probe.connect(Duration.ofSeconds(30))) {
-            DemoDashboard dashboard = DemoDashboard.enable(rados, clusterDir, cluster.dashboardPort());
-            probe.await(daemons);
             store(rados, file);
-            DemoDashboard.connectGateway(rados, clusterDir);
-            dashboard.await();
-            clusterDir.writePrivately(clusterDir.environment(), environment());
-            List<String> complaints = probe.await(daemons);
-            out.println("Health: " + probe.health() + (complaints.isEmpty() ? "" : " " + complaints));
-            return dashboard.describe();
         }
+        if (!ClusterStartupWaiter.awaitListener(consolePort(), Duration.ofMinutes(1), () -> {})) {
+            throw new VstartException("vstart: the console does not listen on port " + consolePort());
+        }
+        clusterDir.writePrivately(clusterDir.environment(), environment());
+        List<String> complaints = probe.await(server);
+        out.println("Health: " + probe.health() + (complaints.isEmpty() ? "" : " " + complaints));
+    }
+
+    private int consolePort() {
+        return clusterDir.gatewayPort() + 1;
     }
 
     private void store(Rados rados, Path file) throws IOException {
         String name = "demo/" + file.getFileName().toString();
         Bytes data = Bytes.wrap(Files.readAllBytes(file));
-        command(rados, "osd pool create", Json.object().put("pool", FILES), "");
+        command(rados, "osd pool create", Json.object().put("pool", FILES));
         Json application = Json.object().put("pool", FILES).put("app", "demo").put("yes_i_really_mean_it", true);
-        command(rados, "osd pool application enable", application, "");
+        command(rados, "osd pool application enable", application);
         rados.waitForLatestOsdMap();
         IoCtx pool = rados.ioCtx(FILES);
         pool.writeFull(name, data.toArray());
@@ -108,9 +108,9 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
      *
      * @throws RadosException if the monitors refuse the command
      */
-    static void command(Rados rados, String prefix, Json arguments, String input) {
+    private static void command(Rados rados, String prefix, Json arguments) {
         String json = Json.render(arguments.put("prefix", prefix), "json").utf8();
-        rados.monCommand(json, Bytes.of(input)).orThrow();
+        rados.monCommand(json).orThrow();
     }
 
     private String environment() {
@@ -137,7 +137,7 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
                                 .toString()));
     }
 
-    private void printUsage(String dashboard) {
+    private void printUsage() {
         ClusterDirectory.GatewayKeys keys = clusterDir.gatewayKeys();
         out.printf(
                 """
@@ -145,7 +145,7 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
             S3 endpoint  %s
             access key   %s
             secret key   %s
-            dashboard    %s
+            console      http://127.0.0.1:%d/  (log in with these keys)
 
             The cluster keeps running. Use it from this shell:
               source %s
@@ -156,7 +156,7 @@ record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
                 clusterDir.gatewayUrl(),
                 keys.accessKey(),
                 keys.secretKey(),
-                dashboard,
+                consolePort(),
                 shellWord(clusterDir.environment().toString()));
     }
 }

@@ -2,30 +2,23 @@ package io.spirula.tools.vstart;
 
 import static io.spirula.tools.vstart.Vstart.shellWord;
 
-import io.spirula.common.admin.DaemonLogControl;
-import io.spirula.tools.launch.MonCommand;
-import io.spirula.tools.monmaptool.MonMapTool;
+import io.spirula.host.ServerOptions;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 
 /**
- * The daemons of a {@link Demo}: one monitor, three OSDs and an S3 gateway, on free ports.
+ * The cluster of a {@link Demo}: {@code spirula server} with four directories, on free ports.
  *
  * <p>A shutdown hook stops the daemons that this object has started. The shutdown hook first waits until {@link #start}
  * has finished, so that a signal cannot leave a half-created cluster or a stray daemon behind.
  */
 final class DemoCluster implements AutoCloseable {
-    private static final int GATEWAY_PORT = 7480;
-    private static final int OSDS = 3;
+    private static final int PORTS = 10;
     private static final long NEW_CLUSTER_MIB = 1024;
     private static final long RUNNING_CLUSTER_MIB = 200;
 
@@ -34,7 +27,6 @@ final class DemoCluster implements AutoCloseable {
     private final PrintStream out;
     private final FreePorts ports = new FreePorts();
     private final List<DaemonProcess> started = new ArrayList<>();
-    private OptionalInt dashboardPort = OptionalInt.empty();
 
     DemoCluster(ClusterDirectory clusterDir, Path bin, PrintStream out) {
         this.clusterDir = clusterDir;
@@ -42,91 +34,53 @@ final class DemoCluster implements AutoCloseable {
         this.out = out;
     }
 
-    /** Creates the cluster unless it exists, and starts the daemons that do not run. Returns all, the monitor first. */
-    synchronized List<DaemonProcess> start() throws IOException {
+    /** Creates the cluster unless it exists, and starts its process unless that runs. */
+    synchronized DaemonProcess start() throws IOException {
         Runtime.getRuntime().addShutdownHook(new Thread(this::interrupt));
         requireSpace(clusterDir.exists() ? RUNNING_CLUSTER_MIB : NEW_CLUSTER_MIB);
+        DaemonProcess server = new DaemonProcess(clusterDir, ClusterSpec.SERVER, bin);
         if (clusterDir.exists()) {
             out.println("Reusing the cluster in " + clusterDir.root());
-            prepareReuse();
+            prepareReuse(server);
         } else {
-            out.println("Starting a monitor, " + OSDS + " OSDs and an S3 gateway in " + clusterDir.root());
-            int gatewayPort = ports.reserveFrom(GATEWAY_PORT);
-            new ClusterCreator(clusterDir, new ClusterSpec(1, OSDS, 0, "cephx", ports.reserve(1), "rocks", gatewayPort))
-                    .make();
+            out.println("Starting 'spirula server' with four directories in " + clusterDir.root());
+            clusterDir.requireUsable();
+            int port = ports.reserveFrom(ServerOptions.DEFAULT_PORT, PORTS);
+            clusterDir.claim();
+            clusterDir.createDirectories(List.of(ClusterSpec.SERVER));
+            clusterDir.writeServerConf(
+                    port, new ClusterDirectory.GatewayKeys(ClusterCreator.secret(10), ClusterCreator.secret(20)));
         }
-        List<DaemonProcess> daemons = daemons();
-        if (daemons.getFirst().running().isEmpty()) {
-            dashboardPort = OptionalInt.of(ports.reserveFrom(DemoDashboard.PORT));
+        if (server.running().isEmpty()) {
+            started.add(server);
+            server.start(Map.of());
         }
-        for (DaemonProcess daemon : daemons) {
-            if (daemon.running().isEmpty()) {
-                started.add(daemon);
-                daemon.start(Map.of());
-            }
-        }
-        return daemons;
+        return server;
     }
 
-    private List<DaemonProcess> daemons() {
-        return clusterDir.daemons().stream()
-                .map(name -> new DaemonProcess(clusterDir, name, bin))
-                .toList();
-    }
-
-    /**
-     * Prepares an existing demo cluster for another run. Stops daemons that still run an older build, and picks new
-     * ports where other programs have taken the old ones.
-     */
-    private void prepareReuse() throws IOException {
-        List<String> names = clusterDir.daemons();
+    /** Stops a server that still runs an older build, and picks new ports if other programs have taken the old ones. */
+    private void prepareReuse(DaemonProcess server) throws IOException {
         if (clusterDir.wasMoved()) {
             throw new VstartException(
                     "vstart: " + clusterDir.conf() + " names another directory: move the cluster back there,"
                             + " or remove this copy to get a new one");
         }
-        if (names.contains("mon.b") || !names.contains(ClusterSpec.GATEWAY)) {
-            throw new VstartException("vstart: this cluster has no S3 gateway or several monitors: keep using it with "
+        if (!clusterDir.daemons().contains(ClusterSpec.SERVER)) {
+            throw new VstartException("vstart: this cluster has separate daemons: keep using it with "
                     + shellWord(bin + "/vstart") + " restart --dir "
                     + shellWord(clusterDir.root().toString())
                     + ", or delete it with 'destroy' in place of 'restart' to get a new one");
         }
-        List<DaemonProcess> daemons = daemons();
-        if (daemons.stream().anyMatch(DaemonProcess::runsAnOlderBuild)) {
-            out.println("Restarting the daemons with the new build");
-            DaemonProcess.stopAll(daemons);
+        if (server.runsAnOlderBuild()) {
+            out.println("Restarting the server with the new build");
+            DaemonProcess.stopAll(List.of(server));
         }
-        if (daemons.getFirst().running().isEmpty() && !ports.reserveIfFree(clusterDir.monitorPort())) {
-            DaemonProcess.stopAll(daemons); // They know only the old address.
-            moveMonitor(ports.reserve(1));
+        if (server.running().isEmpty()) {
+            int port = ports.reserveFrom(clusterDir.gatewayPort(), PORTS);
+            if (port != clusterDir.gatewayPort()) {
+                clusterDir.writeServerConf(port, clusterDir.gatewayKeys());
+            }
         }
-        if (daemons.getLast().running().isEmpty() && !ports.reserveIfFree(clusterDir.gatewayPort())) {
-            clusterDir.replacePort(clusterDir.gatewayPort(), ports.reserveFrom(GATEWAY_PORT));
-        }
-    }
-
-    /** Changes the address in the monitor's store and in ceph.conf, as docs/operate/monitors-lost.md describes it. */
-    private void moveMonitor(int port) throws IOException {
-        out.println("Port " + clusterDir.monitorPort() + " is taken: moving the monitor to port " + port);
-        String map = clusterDir.root().resolve("run/monmap").toString();
-        if (!(runMonitor("--extract-monmap", map)
-                && editMap("--rm", "a", map)
-                && editMap("--addv", "a", "[v2:127.0.0.1:" + port + "]", map)
-                && runMonitor("--inject-monmap", map))) {
-            throw new VstartException("vstart: cannot move the monitor: free port " + clusterDir.monitorPort());
-        }
-        clusterDir.replacePort(clusterDir.monitorPort(), port);
-    }
-
-    private boolean runMonitor(String option, String map) {
-        return MonCommand.run(
-                        List.of("-i", "a", "-c", clusterDir.conf().toString(), option, map), DaemonLogControl.NONE)
-                == 0;
-    }
-
-    private static boolean editMap(String... words) {
-        PrintStream quiet = new PrintStream(OutputStream.nullOutputStream());
-        return MonMapTool.run(List.of(words), Map.of(), Instant.now(), new SecureRandom(), quiet, System.err) == 0;
     }
 
     private void requireSpace(long neededMiB) throws IOException {
@@ -136,14 +90,6 @@ final class DemoCluster implements AutoCloseable {
             throw new VstartException("vstart: the disk of " + clusterDir.root() + " is too full (" + availableMiB
                     + " MiB available): free 2 GiB and try again");
         }
-    }
-
-    /**
-     * Returns a free port for the dashboard. Returns empty if the monitor was already running: its process serves the
-     * dashboard, which then keeps its port.
-     */
-    synchronized OptionalInt dashboardPort() {
-        return dashboardPort;
     }
 
     /**

@@ -14,22 +14,18 @@ import java.util.stream.IntStream;
  * same number as the first TCP port until the daemons listen. Clusters that start at the same time thus get different
  * ports.
  */
-final class FreePorts implements AutoCloseable {
+public final class FreePorts implements AutoCloseable {
     private static final int FIRST_PORT = 13300;
 
     private final List<DatagramSocket> reservations = new ArrayList<>();
 
     /** Returns the first of {@code count} consecutive free ports. */
-    int reserve(int count) {
-        return search(FIRST_PORT, count);
+    public int reserve(int count) {
+        return reserveFrom(FIRST_PORT, count);
     }
 
-    /** Returns the preferred port if it is free, and otherwise a higher one. */
-    int reserveFrom(int preferred) {
-        return search(preferred, 1);
-    }
-
-    private int search(int lowest, int count) {
+    /** Reserves {@code count} free ports in a row, at {@code lowest} if possible, and returns the first. */
+    int reserveFrom(int lowest, int count) {
         for (int first = lowest; first < lowest + 1000; first += 10) {
             if (reserveIfFree(first, count)) {
                 return first;
@@ -37,11 +33,6 @@ final class FreePorts implements AutoCloseable {
         }
         throw new VstartException(
                 "vstart: no " + count + " free ports in a row from " + lowest + " on: stop other clusters");
-    }
-
-    /** Reserves a port. Returns false if it is in use, or if another cluster is about to listen on it. */
-    boolean reserveIfFree(int port) {
-        return reserveIfFree(port, 1);
     }
 
     private boolean reserveIfFree(int first, int count) {

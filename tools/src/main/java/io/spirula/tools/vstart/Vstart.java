@@ -147,8 +147,7 @@ public final class Vstart {
     }
 
     @Command(
-            description =
-                    "Start a cluster with S3 and the dashboard on free ports, or reuse it, and store a file in it.",
+            description = "Start 'spirula server' on free ports, or reuse it, and store a file in it.",
             footer = "vstart demo --dir /tmp/c photo.jpg")
     void demo(@Mixin DirectoryOption directory, @Mixin DemoFileArgument file) throws IOException, InterruptedException {
         new Demo(directory.resolve(environment), bin, out).run(file.path);

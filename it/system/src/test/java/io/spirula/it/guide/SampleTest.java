@@ -2,6 +2,7 @@ package io.spirula.it.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.it.interop.Docker;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.support.Tier;
@@ -10,7 +11,6 @@ import io.spirula.it.tier.ReleaseDirectory;
 import io.spirula.it.tier.SystemTest;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
-import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

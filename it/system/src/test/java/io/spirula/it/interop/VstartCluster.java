@@ -1,7 +1,7 @@
 package io.spirula.it.interop;
 
+import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.testing.rados.FreePorts;
-import io.spirula.tools.vstart.DirectoryTreeDeleter;
 import io.spirula.tools.vstart.Vstart;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QuickstartTest {
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final String GATEWAY_PORT = "S3 endpoint +http://127.0.0.1:(\\d+)";
-    private static final String DASHBOARD_PORT = "dashboard +http://127.0.0.1:(\\d+)";
+    private static final String DASHBOARD_PORT = "console +http://127.0.0.1:(\\d+)";
 
     @TempDir
     Path temp;
@@ -78,14 +78,14 @@ class QuickstartTest {
     void theFirstTenMinutes() throws Exception {
         Prerequisites.installed("iproute2", "ss");
         String first = quickstart();
-        assertThat(first).contains("Building Spirula", "Starting a monitor");
+        assertThat(first).contains("Building Spirula", "Starting 'spirula server'");
         assertThat(checkout.resolve("tools/target/spirula/lib/aot")).doesNotExist();
-        assertThat(inShell("rados -p files put mine pom.xml && vstart status")).contains("client.rgw: running");
+        assertThat(inShell("rados -p files put mine pom.xml && vstart status")).contains("server: running");
         assertPrivate(group(first, "secret key +(\\w+)"));
 
         List<ProcessHandle> daemons = daemons();
         assertThat(quickstart()).doesNotContain("Building").endsWith(first.substring(first.indexOf("S3 endpoint")));
-        assertThat(daemons()).hasSize(5).containsExactlyInAnyOrderElementsOf(daemons);
+        assertThat(daemons()).hasSize(1).containsExactlyInAnyOrderElementsOf(daemons);
 
         String conf = Files.readString(checkout.resolve("cluster/ceph.conf"));
         stopAndTake(group(conf, "v2:127.0.0.1:(\\d+)"), group(first, GATEWAY_PORT), group(first, DASHBOARD_PORT));
@@ -108,7 +108,7 @@ class QuickstartTest {
         assertThat(out).contains("RADOS:  stored demo/README.md", "S3:     stored demo/README.md", "Health: HEALTH_OK");
         try (HttpClient http = HttpClient.newHttpClient()) {
             ConsoleClient console = new ConsoleClient(http, "http://127.0.0.1:" + group(out, DASHBOARD_PORT) + "/", "")
-                    .logIn("admin", group(out, "password (\\w+)"));
+                    .logIn(group(out, "access key +(\\w+)"), group(out, "secret key +(\\w+)"));
             assertThat(ConsoleClient.ok(console.admin("GET", "bucket", "stats=true")))
                     .contains("\"files\"");
             ConsoleClient.ok(console.send("GET", "api/rgw/iam?action=ListPolicies", ""));

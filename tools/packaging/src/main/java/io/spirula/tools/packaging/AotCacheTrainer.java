@@ -1,6 +1,7 @@
 package io.spirula.tools.packaging;
 
-import io.spirula.tools.vstart.DirectoryTreeDeleter;
+import io.spirula.common.store.DirectoryTreeDeleter;
+import io.spirula.tools.vstart.FreePorts;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +31,7 @@ final class AotCacheTrainer {
     private static final String LOG = "training.log";
     /** The caches of the programs that a signal ends, so that their exit codes say nothing. */
     private static final List<String> DAEMONS =
-            List.of("ceph-mon", "ceph-osd", "ceph-mds", "radosgw", "radosgw-standalone");
+            List.of("ceph-mon", "ceph-osd", "ceph-mds", "radosgw", "radosgw-standalone", "spirula-server");
 
     /** The number of objects that train a gateway on a cluster: enough to make its common code paths hot. */
     private static final int CLUSTER_OBJECTS = TrainingLength.of(3000);
@@ -71,14 +73,15 @@ final class AotCacheTrainer {
         // The monitor records from its first start until the cluster stops.
         run(List.of("vstart", "start", "--dir", cluster, "--osds", "3", "--mds", "1"), work, "vstart ceph-mon");
         record(steps(cluster, work), work);
-        serveS3(List.of("-c", cluster + "/ceph.conf", "-n", "client.admin"), CLUSTER_OBJECTS, work);
+        serveS3(gateway("-c", cluster + "/ceph.conf", "-n", "client.admin"), CLUSTER_OBJECTS, List.of(), work);
         record(
                 List.of(
                         List.of("vstart", "stop", "--dir", cluster, "mds.a"),
                         List.of("vstart", "stop", "--dir", cluster, "osd.1", "osd.2"),
                         List.of("vstart", "stop", "--dir", cluster)),
                 work);
-        serveS3(List.of("--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, work);
+        serveS3(gateway("--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, List.of(), work);
+        trainServer(work);
         for (String program : DAEMONS) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(caches, program + "-[0-9]*.aot")) {
                 if (!files.iterator().hasNext()) {
@@ -165,12 +168,29 @@ final class AotCacheTrainer {
         }
     }
 
-    /** Starts an S3 gateway on a store, runs the S3 workload with that many objects, and stops it. */
-    private void serveS3(List<String> store, int objects, Path work) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("radosgw", "--rgw-frontends", "endpoint=127.0.0.1:0"));
+    private void trainServer(Path work) throws IOException, InterruptedException {
+        try (FreePorts ports = new FreePorts()) {
+            List<String> command = new ArrayList<>(List.of("spirula", "server", "--public-addr", "127.0.0.1"));
+            command.addAll(List.of("--rgw-frontends", "endpoint=127.0.0.1:" + ports.reserve(10)));
+            IntStream.rangeClosed(1, 4).forEach(disk -> command.add(work + "/disk" + disk));
+            List<String> bench =
+                    client("rados", work + "/disk1/ceph.conf", writes(15_000).replace("training", "rbd"));
+            serveS3(command, STANDALONE_OBJECTS, List.of(bench), work);
+        }
+    }
+
+    private static List<String> gateway(String... store) {
+        return Stream.concat(Stream.of("radosgw", "--rgw-frontends", "endpoint=127.0.0.1:0"), Stream.of(store))
+                .toList();
+    }
+
+    /** Starts a program that serves S3, runs the S3 workload with that many objects and further steps, and stops it. */
+    private void serveS3(List<String> program, int objects, List<List<String>> further, Path work)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(program);
         command.addAll(List.of("--access-key", S3TrainingLoad.ACCESS_KEY, "--secret-key", S3TrainingLoad.SECRET_KEY));
-        command.addAll(store);
-        Process process = prepare(command, "radosgw radosgw-standalone").start();
+        Process process =
+                prepare(command, "radosgw radosgw-standalone spirula-server").start();
         // The end of the process also ends the reads of its output.
         CompletableFuture.delayedExecutor(2 * STEP_SECONDS, TimeUnit.SECONDS).execute(process::destroyForcibly);
         try (BufferedReader output = process.inputReader();
@@ -181,10 +201,13 @@ final class AotCacheTrainer {
                 line = output.readLine();
             }
             if (line == null) {
-                throw new IOException("radosgw has not started");
+                throw new IOException(program.getFirst() + " has not started");
             }
             String endpoint = line.substring(ENDPOINT.length()).strip();
             run(workload(S3TrainingLoad.class, endpoint, Integer.toString(objects)), work, "");
+            for (List<String> step : further) {
+                run(step, work, "");
+            }
             process.toHandle().destroy(); // Process.destroy would also close the output.
             output.transferTo(log);
             process.waitFor();

@@ -1,6 +1,6 @@
 package io.spirula.tools.packaging;
 
-import io.spirula.tools.vstart.DirectoryTreeDeleter;
+import io.spirula.common.store.DirectoryTreeDeleter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.spirula.tools.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchIOException;
 
-import io.spirula.tools.vstart.DirectoryTreeDeleter;
+import io.spirula.common.store.DirectoryTreeDeleter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

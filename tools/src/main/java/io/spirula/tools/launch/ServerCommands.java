@@ -1,0 +1,282 @@
+package io.spirula.tools.launch;
+
+import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.admin.ReportedCephVersion;
+import io.spirula.common.config.CephConf;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.ConfigValueParser;
+import io.spirula.common.config.OptionSupportCheck;
+import io.spirula.common.daemon.DaemonMainRunner;
+import io.spirula.common.daemon.DaemonOwner;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.host.ClusterRecovery;
+import io.spirula.host.JoinToken;
+import io.spirula.host.ReplacementRequest;
+import io.spirula.host.Server;
+import io.spirula.host.ServerOptions;
+import io.spirula.host.daemon.IdleMemoryRelease;
+import io.spirula.host.disk.DiskDirectory;
+import io.spirula.host.disk.DiskSet;
+import io.spirula.host.plan.Layout;
+import io.spirula.librados.RadosException;
+import io.spirula.rgw.daemon.RootKey;
+import io.spirula.rgw.gateway.User;
+import io.spirula.tools.cli.ProgramVersion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands of {@code spirula} for machines that run all their daemons in one process. */
+public final class ServerCommands {
+    private ServerCommands() {}
+
+    private interface HostProgram {
+        void run(DaemonOwner process, DaemonLogControl log) throws IOException, InterruptedException;
+    }
+
+    /** Runs a program that owns daemons until it ends or gets a signal, and returns its exit code. */
+    private static int launch(CephConf conf, boolean isVerbose, HostProgram program) {
+        System.getProperties().putIfAbsent(ReportedCephVersion.SPIRULA_VERSION_PROPERTY, ProgramVersion.number());
+        DaemonMainRunner process = new DaemonMainRunner("spirula", Set.of(RadosException.class));
+        return process.run(() -> {
+            DaemonLogControl log = DaemonLogging.startShared(isVerbose);
+            for (EntityType type : List.of(EntityType.MON, EntityType.OSD, EntityType.MDS, EntityType.CLIENT)) {
+                OptionSupportCheck.atStart(
+                        type, Config.of(new EntityName(type, "0"), conf).localValues());
+            }
+            process.installSignalHandlers(log);
+            try {
+                program.run(process, log);
+                return 0;
+            } catch (IOException e) {
+                throw new UncheckedIOException(DiskSet.describe(e), e);
+            }
+        });
+    }
+
+    /** The command {@code spirula server}. */
+    @Command(
+            name = "server",
+            description = "Serve S3, RADOS, RBD and the console from some disks, in one process.",
+            footer = "spirula server /mnt/disk1 /mnt/disk2 /mnt/disk3 /mnt/disk4")
+    public static final class Serve implements Callable<Integer> {
+        @Parameters(arity = "1..*", paramLabel = "DIR", description = "A directory on each disk, empty at first.")
+        List<Path> directories = new ArrayList<>();
+
+        @Option(
+                names = "--join",
+                paramLabel = "TOKEN",
+                description = "Join a cluster; see 'spirula token'. Also read from SPIRULA_JOIN_TOKEN.")
+        @Nullable
+        String token;
+
+        @Option(
+                names = "--port",
+                paramLabel = "PORT",
+                description = "The port of S3 (default: 7480). The next nine are for the console and the monitors.")
+        @Nullable
+        Integer port;
+
+        @Option(
+                names = "--rgw-frontends",
+                paramLabel = "TEXT",
+                description = "Addresses and TLS of S3, such as 'ssl_port=7443 ssl_certificate=FILE'.")
+        @Nullable
+        String frontends;
+
+        @Option(names = "--console-port", paramLabel = "PORT", description = "Another port for the console.")
+        @Nullable
+        Integer consolePort;
+
+        @Option(
+                names = "--mon-port",
+                paramLabel = "PORT",
+                description = "Another first of the eight ports for monitors.")
+        @Nullable
+        Integer monitorPort;
+
+        @Option(
+                names = "--public-addr",
+                paramLabel = "IP",
+                description = "The address for RADOS and other machines (default: that of the default route).")
+        @Nullable
+        String address;
+
+        @Option(
+                names = "--access-key",
+                paramLabel = "KEY",
+                description = "The root's access key. Also read from RGW_ACCESS_KEY or MINIO_ROOT_USER.")
+        @Nullable
+        String accessKey;
+
+        @Option(
+                names = "--secret-key",
+                paramLabel = "KEY",
+                description = "The root's secret key. Also read from RGW_SECRET_KEY or MINIO_ROOT_PASSWORD.")
+        @Nullable
+        String secretKey;
+
+        @Option(
+                names = "--layout",
+                paramLabel = "LAYOUT",
+                description = "The redundancy of a new cluster, such as copies=3 or 4+2 (default: by its disks).")
+        @Nullable
+        String layout;
+
+        /** The script launch.sh applies this option, because it sizes the JVM. */
+        @Option(
+                names = "--memory",
+                paramLabel = "SIZE",
+                description = "The most memory, such as 768M or 2G (default: the container's or machine's).")
+        @Nullable
+        String memory;
+
+        @Option(
+                names = "--if-empty",
+                paramLabel = "create|fail",
+                description = "What to do if all directories are empty (default: create).")
+        String ifEmpty = "create";
+
+        @Option(names = "--no-gateway", description = "Serve no S3 from this process.")
+        boolean lacksGateway;
+
+        @Option(
+                names = {"-c", "--conf"},
+                paramLabel = "FILE",
+                description = "A ceph.conf with further options for the daemons.")
+        @Nullable
+        Path conf;
+
+        @Option(names = "--verbose", description = "Also log the daemons' ordinary events.")
+        boolean isVerbose;
+
+        @Override
+        public Integer call() {
+            ServerOptions options = options(System.getenv());
+            IdleMemoryRelease.start(2 * directories.size() + 1);
+            return launch(options.conf(), isVerbose, (process, log) -> Server.run(process, options, log, System.out));
+        }
+
+        private ServerOptions options(Map<String, String> environment) {
+            if (memory != null && !memory.matches("[1-9][0-9]{0,6}[MGmg]i?B?")) {
+                throw new ConfigException("--memory needs a whole number of MiB or GiB, such as 768M or 2G");
+            }
+            if (!Set.of("create", "fail").contains(ifEmpty)) {
+                throw new ConfigException("--if-empty is 'create' or 'fail'");
+            }
+            if (Stream.of(port, consolePort, monitorPort).anyMatch(one -> one != null && (one < 1 || one > 65_526))) {
+                throw new ConfigException("a port is a number from 1 to 65526");
+            }
+            for (Path directory : directories) {
+                if (directory.toString().isEmpty()
+                        || !directory.toAbsolutePath().toString().matches("[^,;=$\"{}\\p{Cntrl}]*")) {
+                    throw new ConfigException("cannot use '" + directory
+                            + "': name each directory, by a path without any of , ; = $ \" { }");
+                }
+            }
+            User.AccessKey given = RootKey.of(accessKey, secretKey, "--access-key and --secret-key");
+            if (lacksGateway && given != null) {
+                throw new ConfigException("--access-key and --secret-key need the gateway");
+            }
+            String join = token != null ? token : RootKey.value(environment, "SPIRULA_JOIN_TOKEN");
+            String plain = "port=" + Objects.requireNonNullElse(port, ServerOptions.DEFAULT_PORT);
+            return new ServerOptions(
+                    directories,
+                    frontends == null ? plain : port == null ? frontends : plain + " " + frontends,
+                    consolePort,
+                    monitorPort,
+                    address,
+                    layout == null ? null : Layout.parse(layout),
+                    join == null ? null : JoinToken.decode(join),
+                    ifEmpty.equals("create"),
+                    !lacksGateway,
+                    given != null ? given : RootKey.in(environment),
+                    conf == null ? CephConf.EMPTY : CephConf.load(conf));
+        }
+    }
+
+    /** The command {@code spirula token}. */
+    @Command(
+            name = "token",
+            description = "Print a token with which further servers join this one's cluster.",
+            footer = "spirula token /mnt/disk1")
+    public static final class Token implements Runnable {
+        @Parameters(
+                paramLabel = "DIR",
+                description = "A disk of the running server, or another directory with a ceph.conf.")
+        Path directory = Path.of("");
+
+        @Option(names = "--valid", paramLabel = "TIME", description = "How long it works, such as 10m (default: 1h).")
+        String validity = "1h";
+
+        @Override
+        public void run() {
+            System.out.println(
+                    JoinToken.issue(new DiskDirectory(directory).conf(), ConfigValueParser.span("--valid", validity))
+                            .encode());
+        }
+    }
+
+    /** The command {@code spirula replace-disk}. */
+    @Command(
+            name = "replace-disk",
+            description = "Let a server refill an empty disk in place of a missing one.",
+            footer = "spirula replace-disk /mnt/disk2")
+    public static final class ReplaceDisk implements Callable<Integer> {
+        @Parameters(paramLabel = "DIR", description = "The server's directory on which the new disk is mounted.")
+        Path directory = Path.of("");
+
+        @Option(
+                names = "--osd",
+                paramLabel = "ID",
+                description = "The OSD to replace (default: the one that was in this directory).")
+        @Nullable
+        Integer osd;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            try {
+                System.out.println(ReplacementRequest.submit(directory, osd));
+                return 0;
+            } catch (IOException e) {
+                throw new ConfigException(DiskSet.describe(e), e);
+            }
+        }
+    }
+
+    /** The command {@code spirula recover}. */
+    @Command(
+            name = "recover",
+            description = "Let a stopped server go on after the loss of so many disks that it waits.",
+            footer = "spirula recover /mnt/disk1 /mnt/disk2 /mnt/disk3 /mnt/disk4")
+    public static final class Recover implements Callable<Integer> {
+        @Parameters(arity = "1..*", paramLabel = "DIR", description = "The server's directories.")
+        List<Path> directories = new ArrayList<>();
+
+        @Option(
+                names = "--yes-i-really-mean-it",
+                description = "Accept disks that may be outdated, and give all others up for good.")
+        boolean isForced;
+
+        @Override
+        public Integer call() {
+            return launch(
+                    CephConf.EMPTY,
+                    false,
+                    (process, log) -> ClusterRecovery.run(process, directories, isForced, log, System.out));
+        }
+    }
+}
