@@ -52,6 +52,8 @@ class GuidesTest {
         import io.spirula.librados.admin.*;
         import io.spirula.librados.striper.*;
             import io.spirula.rbd.*;
+        import io.spirula.testing.*;
+        import org.junit.jupiter.api.Test;
         import java.io.InputStream;
         import java.nio.ByteBuffer;
         import java.nio.channels.Channels;

@@ -1,0 +1,123 @@
+package io.spirula.it.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.it.interop.Await;
+import io.spirula.it.interop.Shell;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.VstartCluster;
+import io.spirula.it.support.Tier;
+import io.spirula.it.tier.SystemTest;
+import io.spirula.testing.rados.FreePorts;
+import io.spirula.tools.s3.S3Client;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of docs/operate/server.md. it/longrun/thrash-server adds real disks, load and several machines. */
+@SystemTest
+@Tag(Tier.CI)
+class ServerGuideTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Bytes DATA = Bytes.of("larger than an index entry ".repeat(4000));
+
+    private final int port = FreePorts.row(20);
+    private final S3Client s3 = new S3Client(URI.create("http://127.0.0.1:" + port), "root", "a secret key");
+    private final List<Process> servers = new ArrayList<>();
+
+    @TempDir
+    Path temp;
+
+    @AfterEach
+    void killTheServers() {
+        servers.forEach(server -> server.destroyForcibly().onExit().join());
+    }
+
+    @Test
+    void fromTheFirstStartToTheLossOfHalfOfTheDisks() throws Exception {
+        UpstreamCeph.require();
+        String command = block("Starting", 0) + " --memory 768M --public-addr 127.0.0.1 --port " + port;
+        assertThat(start(command))
+                .contains("Created the new cluster", "layout 2+2", "NO loss of a disk", "are on one device")
+                .doesNotContain(s3.secretKey());
+        s3.createBucket("bucket");
+        s3.put("bucket", "key", DATA);
+        assertThat(run(block("Starting", 1) + "\n/usr/bin/rbd ls").ok().out())
+                .contains("4 osds", s3.secretKey(), "vm-disk");
+        assertThat(run(command).err()).hasLineCount(1).contains("in use by another process");
+        assertThat(run("spirula server /mnt/other --port " + port).err())
+                .hasLineCount(1)
+                .contains("--port");
+        assertThat(run("spirula server /mnt/other --memory 200M").err())
+                .hasLineCount(1)
+                .contains("needs 480 MiB");
+        assertThat(temp.resolve("other")).doesNotExist();
+
+        killTheServers();
+        run("rm -r /mnt/disk[23]/*").ok();
+        assertThat(run(command).err()).hasLineCount(1).contains("spirula recover");
+        run(block("After losing several disks", 0)).ok();
+        assertThat(start(command)).contains("osd.1 is missing");
+        assertThat(s3.get("bucket", "key")).isEqualTo(DATA);
+        assertThat(temp.resolve("disk2")).isEmptyDirectory();
+
+        String token = run(block("Growing", 0)).ok().out().strip();
+        assertThat(start("spirula server /mnt/other --port " + (port + 10) + " --join " + token))
+                .contains("Joined");
+        S3Client other = new S3Client(URI.create("http://127.0.0.1:" + (port + 10)), s3.accessKey(), s3.secretKey());
+        assertThat(other.get("bucket", "key")).isEqualTo(DATA);
+
+        String replace = block("Replacing a disk", 0) + "|| true; cat /mnt/disk2/osd/whoami"; // PGs may still peer.
+        Await.that("replaced", PATIENCE, () -> run(replace).out(), out -> out.endsWith("1\n"));
+    }
+
+    private String block(String heading, int number) throws IOException {
+        return new GuidePage("operate/server.md", temp)
+                .blocks(heading)
+                .get(number)
+                .strip();
+    }
+
+    private Map<String, String> environment() {
+        return Map.of(
+                "PATH",
+                VstartCluster.BIN + ":" + System.getenv("PATH"),
+                "SPIRULA_JAVA_OPTS",
+                "-XX:TieredStopAtLevel=1",
+                "XDG_STATE_HOME",
+                temp + "/state",
+                "RGW_ACCESS_KEY",
+                s3.accessKey(),
+                "RGW_SECRET_KEY",
+                s3.secretKey());
+    }
+
+    private Shell.Result run(String commands) {
+        return new Shell(environment()).run("bash", "-euc", commands.replace("/mnt/", temp + "/"));
+    }
+
+    /** Starts a server, and returns its output once it serves S3. */
+    private String start(String command) throws Exception {
+        Path log = temp.resolve("log" + servers.size());
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", "exec " + command.replace("/mnt/", temp + "/"));
+        builder.environment().putAll(environment());
+        servers.add(
+                builder.redirectErrorStream(true).redirectOutput(log.toFile()).start());
+        return Await.that(
+                "serving",
+                PATIENCE,
+                () -> contentOf(log.toFile()),
+                out -> out.contains("S3 endpoint") && out.contains("survives")
+                        || !servers.getLast().isAlive());
+    }
+}
