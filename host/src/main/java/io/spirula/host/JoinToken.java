@@ -21,8 +21,8 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * The right to join a cluster for a while. It has a cephx key that may only fetch the servers' key, and that the
- * monitors remove when it expires. Cephx proves to each side that the other knows the key.
+ * The right to join a cluster for a while. It has a cephx key that may only read the maps and the servers' key, and
+ * that the monitors remove when it expires. Cephx proves to each side that the other knows the key.
  */
 public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost) {
     private static final String PREFIX = "spirula1-";
@@ -44,7 +44,9 @@ public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost
             ClusterState state = admin.state();
             admin.key(Membership.CLIENT, EntityAuth.ADMIN_CAPS); // A cluster of separate daemons has none yet.
             Instant expiry = Instant.now().plus(validity).truncatedTo(ChronoUnit.SECONDS);
-            String caps = "allow command \"auth get-key\" with entity=\"" + Membership.CLIENT + "\"";
+            // A client reads the maps when it connects.
+            String caps = "allow service mon r, allow service osd r, allow command \"auth get-key\" with entity=\""
+                    + Membership.CLIENT + "\"";
             String key = admin.key(JoinKeyNames.until(expiry), Map.of("mon", caps));
             return new JoinToken(state.map().fsid(), expiry, CryptoKey.parse(key), state.monHost());
         }

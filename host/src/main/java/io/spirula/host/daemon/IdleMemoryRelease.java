@@ -11,10 +11,13 @@ import java.time.Duration;
  * ever.
  */
 public final class IdleMemoryRelease {
-    private static final Duration PERIOD = Duration.ofSeconds(15);
+    private static final Duration PERIOD = Duration.ofSeconds(5);
 
     /** The most bytes that an idle process allocates in a period, for heartbeats and reports. */
-    private static final long IDLE_BYTES = 8 << 20;
+    private static final long IDLE_BYTES = 3 << 20;
+
+    /** The idle periods before the collection. The stores have dropped their buffers by then. */
+    private static final int IDLE_PERIODS = 4;
 
     private IdleMemoryRelease() {}
 
@@ -27,16 +30,15 @@ public final class IdleMemoryRelease {
         try {
             Thread.sleep(PERIOD); // The management classes would delay the start.
             var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-            boolean hasWorked = true;
+            int idlePeriods = 0;
             while (true) {
                 long before = threads.getTotalThreadAllocatedBytes();
                 Thread.sleep(PERIOD);
-                boolean isIdle = threads.getTotalThreadAllocatedBytes() - before < idleBytes;
-                if (isIdle && hasWorked) {
-                    DataBufferPool.SHARED.trim();
+                DataBufferPool.SHARED.trim();
+                idlePeriods = threads.getTotalThreadAllocatedBytes() - before < idleBytes ? idlePeriods + 1 : 0;
+                if (idlePeriods == IDLE_PERIODS) {
                     System.gc();
                 }
-                hasWorked = !isIdle;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

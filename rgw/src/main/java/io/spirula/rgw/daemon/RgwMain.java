@@ -100,6 +100,9 @@ public final class RgwMain {
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
+    /** The time for the last writes. A process of its own ends sooner after a signal. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(12);
+
     private final DaemonOwner program;
     private final DaemonCommandLine options;
     private final Config config;
@@ -395,7 +398,7 @@ public final class RgwMain {
             started.accept(new Started(urls, console, key, generates));
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
             program.rethrow();
-            await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor));
+            await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);
         }
     }
 
@@ -497,10 +500,14 @@ public final class RgwMain {
     }
 
     private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        return await(future, STORE_TIMEOUT);
+    }
+
+    private static <T> T await(CompletableFuture<T> future, Duration timeout) throws InterruptedException {
         try {
-            return future.get(STORE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return future.get(timeout.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new StoreException("the store did not answer within " + STORE_TIMEOUT.toSeconds() + " s", e);
+            throw new StoreException("the store did not answer within " + timeout.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
         }
