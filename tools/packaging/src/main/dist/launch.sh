@@ -60,9 +60,9 @@ case $kind in
     options="$options -XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=1"
     # Memory follows use. By default, G1 would grow the heap to eight times its live objects, and keep that. This heap grows
     # in small steps if it is nearly full or the collector is busy. An idle daemon asks for the collection that shrinks it.
-    options="$options -Xms32m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=60"
-    options="$options -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=2"
-    options="$options -XX:+ExplicitGCInvokesConcurrent -XX:TrimNativeHeapInterval=20000"
+    options="$options -Xms32m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=60"
+    options="$options -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0"
+    options="$options -XX:+ExplicitGCInvokesConcurrent -XX:TrimNativeHeapInterval=10000"
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" # Each arena keeps memory that RocksDB has freed.
     # The heap has at most 2 GiB, and less under a lower memory limit, such as a container's. A daemon's buffers and queues
     # follow its heap. Each share gives 2 GiB with the MemoryMax of the daemon's unit. -Xmx overrides both options.
@@ -104,12 +104,8 @@ case $kind in
       done
     fi
     if [ "$cache" = ceph-osd ] || [ "$cache" = ceph-mds ] || [ "$cache" = radosgw ]; then
-      # These daemons' time goes into CPU cache misses, which smaller objects and larger pages make rarer.
+      # These daemons' time goes into CPU cache misses, which smaller objects make rarer. So would huge pages, for 30 MiB.
       options="$options -XX:+UseCompactObjectHeaders"
-      if read -r pages 2>/dev/null < /sys/kernel/mm/transparent_hugepage/enabled && [ "${pages%'[never]'}" = "$pages" ]; then
-        options="$options -XX:+UseTransparentHugePages"
-        export GLIBC_TUNABLES="${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}" # Huge pages for RocksDB and buffers, too.
-      fi
     fi
     ;;
 esac

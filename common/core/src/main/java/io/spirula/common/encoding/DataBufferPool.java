@@ -46,7 +46,7 @@ public final class DataBufferPool {
                 new SizeClass(4 << 20, limitBytes / 2)));
     }
 
-    /** Leaves the memory of each size to the garbage collector, unless one of its buffers is in use. */
+    /** Leaves the memory of each size that has been unused since the last call to the garbage collector. */
     public void trim() {
         sizes.forEach(SizeClass::trim);
     }
@@ -73,6 +73,7 @@ public final class DataBufferPool {
         private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
         private final long limitBytes;
         private long allocatedBytes;
+        private boolean wasTaken;
 
         SizeClass(int bytes, long limitBytes) {
             this.bytes = bytes;
@@ -80,6 +81,7 @@ public final class DataBufferPool {
         }
 
         synchronized @Nullable ByteBuffer take() {
+            wasTaken = true;
             if (!free.isEmpty() || allocatedBytes >= limitBytes) {
                 return free.pollFirst();
             }
@@ -92,10 +94,11 @@ public final class DataBufferPool {
         }
 
         synchronized void trim() {
-            if ((long) free.size() * bytes == allocatedBytes) {
+            if (!wasTaken && (long) free.size() * bytes == allocatedBytes) {
                 free.clear();
                 allocatedBytes = 0;
             }
+            wasTaken = false;
         }
 
         synchronized void giveBack(ByteBuffer buffer) {

@@ -28,6 +28,9 @@ public record MessengerOptions(
         long frameBytesMax,
         PortRange ports,
         DataBufferPool dataBuffers) {
+    /** The frames that even a small heap accepts, so that the objects of S3, RBD and CephFS fit into a request. */
+    private static final long LEAST_FRAME_BYTES = 32 << 20;
+
     public MessengerOptions {
         heldBytesMax = Math.min(heldBytesMax, Long.MAX_VALUE / 2); // can be added to the other limit
         policies = Map.copyOf(policies);
@@ -108,7 +111,7 @@ public record MessengerOptions(
                 Math.min(heldBytesMax, bytes / 8),
                 heldMessagesMax,
                 Math.min(unreadBytesMax, bytes / 8),
-                Math.min(frameBytesMax, bytes / 5),
+                Math.min(frameBytesMax, Math.max(LEAST_FRAME_BYTES, bytes / 5)),
                 ports,
                 dataBuffers);
     }

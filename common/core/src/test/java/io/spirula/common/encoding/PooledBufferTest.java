@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PooledBufferTest {
@@ -86,5 +89,19 @@ class PooledBufferTest {
         assertThatThrownBy(() -> PooledBuffer.view(lent)).isInstanceOf(IllegalStateException.class);
         assertThat(givenBack).hasValue(1);
         assertThatThrownBy(lent::toArray).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aPoolDropsOnlyBuffersThatWereUnusedBetweenTwoTrims() {
+        DataBufferPool pool = DataBufferPool.of(1 << 20);
+        List<Byte> firstBytes = new ArrayList<>();
+        for (int trims = 1; trims <= 3; trims++) {
+            Bytes buffer = Objects.requireNonNull(pool.acquire(64 << 10));
+            firstBytes.add(PooledBuffer.view(buffer).get(0));
+            PooledBuffer.view(buffer).put(0, (byte) 7);
+            PooledBuffer.discard(buffer);
+            IntStream.range(0, trims).forEach(unused -> pool.trim());
+        }
+        assertThat(firstBytes).containsExactly((byte) 0, (byte) 7, (byte) 0);
     }
 }
