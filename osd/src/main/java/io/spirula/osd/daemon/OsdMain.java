@@ -421,7 +421,7 @@ public final class OsdMain {
                 program.failed(e);
             }
             if (!program.hasFailed()) {
-                close(reactor, store);
+                closeLast(reactor, store);
             } else if (store instanceof ExtentStore files
                     && (program.outlivesDaemon() || leadsToRebuild(program.failure()))) {
                 program.end(reactor); // first, because its remaining tasks use the store
@@ -553,6 +553,18 @@ public final class OsdMain {
         } else {
             program.die(why);
         }
+    }
+
+    /** Closes the store as the reactor's last task. A queued step of a recovery would use freed native memory. */
+    private void closeLast(NettyReactor reactor, ObjectStore store) throws InterruptedException {
+        reactor.execute(() -> {
+            try {
+                store.close();
+            } finally {
+                reactor.abort(new OsdException("the OSD has stopped"));
+            }
+        });
+        program.end(reactor);
     }
 
     private static void close(NettyReactor reactor, ObjectStore store) throws InterruptedException {
