@@ -21,23 +21,24 @@ class LogTargetsTest {
 
     @Test
     void aNamedFileTakesTheLogAlone() {
-        assertThat(targets()).isEqualTo(new LogTargets(directory + "/osd.0.log", Level.OFF, ""));
+        assertThat(targets()).isEqualTo(new LogTargets(directory + "/osd.0.log", Level.OFF, "", false));
         assertThat(targets("err to stderr = true"))
-                .isEqualTo(new LogTargets(directory + "/osd.0.log", Level.ERROR, ""));
+                .isEqualTo(new LogTargets(directory + "/osd.0.log", Level.ERROR, "", false));
     }
 
     @Test
     void aContainersDaemonLogsToStandardErrorWithAPrefix() {
         assertThat(targets("log to file = false", "log to stderr = true", "log stderr prefix = \"debug\""))
-                .isEqualTo(new LogTargets(null, Level.TRACE, "debug"));
+                .isEqualTo(new LogTargets(null, Level.TRACE, "debug", false));
         assertThat(targets("log to stderr = true"))
-                .isEqualTo(new LogTargets(directory + "/osd.0.log", Level.TRACE, ""));
+                .isEqualTo(new LogTargets(directory + "/osd.0.log", Level.TRACE, "", false));
     }
 
     @Test
     void withoutAFileAllGoesToStandardErrorAndWithoutLeaveForThatErrorsOnly() {
-        assertThat(targets("log file =")).isEqualTo(new LogTargets(null, Level.TRACE, ""));
-        assertThat(targets("log file = /no/such/folder/osd.log")).isEqualTo(new LogTargets(null, Level.TRACE, ""));
-        assertThat(targets("log to file = false")).isEqualTo(new LogTargets(null, Level.ERROR, ""));
+        assertThat(targets("log file =")).isEqualTo(new LogTargets(null, Level.TRACE, "", false));
+        assertThat(targets("log file = /no/such/folder/osd.log"))
+                .isEqualTo(new LogTargets(null, Level.TRACE, "", false));
+        assertThat(targets("log to file = false")).isEqualTo(new LogTargets(null, Level.ERROR, "", false));
     }
 }

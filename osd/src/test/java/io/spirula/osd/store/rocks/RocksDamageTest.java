@@ -22,9 +22,12 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.ExtentStore;
 import io.spirula.osd.store.extent.Onode;
+import io.spirula.osd.store.extent.StoreDevices;
 import io.spirula.osd.store.extent.StoreOptions;
+import io.spirula.osd.store.journal.JournalFiles;
 import io.spirula.osd.store.kv.KeyValueBatch;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +36,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -461,11 +465,27 @@ class RocksDamageTest {
         assertReadsRight();
     }
 
-    /** A truncated file faults in the same way as one whose file system is full or has failed. */
     @Test
     void aSyncMarkThatCannotBeWrittenEndsTheStore() throws IOException {
-        Files.write(directory.resolve("synced"), new byte[0]);
-        commit(new Transaction().add(PG, new ObjectChange.Touch(FOO)));
+        store.close();
+        RealStoreDevices real = RealStoreDevices.open(directory, StoreOptions.DEFAULT, RocksDatabase.OpenMode.WRITE);
+        JournalFiles files = real.journal();
+        AtomicBoolean isBroken = new AtomicBoolean();
+        var mark = new JournalFiles.SyncedSequenceMark(files.mark().sequence(), sequence -> {
+            if (isBroken.get()) {
+                throw new IOException("Input/output error");
+            }
+            files.mark().writer().note(sequence);
+        });
+        var journal = new JournalFiles(files.name(), files.files(), files.fileBytes(), mark);
+        var devices = (StoreDevices) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {StoreDevices.class},
+                (_, method, arguments) ->
+                        method.getName().equals("journal") ? journal : method.invoke(real, arguments));
+        store = ExtentStore.open(devices, new StoreThreads(), real.options(), reactor, failures::add);
+        isBroken.set(true);
+        store.submit(new Transaction().add(PG, new ObjectChange.Touch(FOO)), () -> {});
         reactor.runUntil(() -> !failures.isEmpty());
         assertThat(failures).extracting(StoreException::kind).containsExactly(StoreException.Kind.IO);
         restart();
