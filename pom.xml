@@ -35,7 +35,8 @@
     <module>osd</module>
     <module>mds</module>
     <module>rgw</module>
-    <module>host</module>
+    <module>host/core</module>
+    <module>host/server</module>
     <module>testing/rados</module>
     <module>testing</module>
     <module>tools</module>

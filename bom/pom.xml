@@ -34,7 +34,8 @@
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.spirula</groupId><artifactId>spirula-host</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spirula</groupId><artifactId>spirula-host-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spirula</groupId><artifactId>spirula-host-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-containers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-rados</artifactId><version>${project.version}</version></dependency>

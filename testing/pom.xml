@@ -23,7 +23,6 @@
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mgr</artifactId></dependency>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-rados</artifactId></dependency>
     <!-- The gateway's store is in memory, so applications' tests need no RocksDB. -->
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId>

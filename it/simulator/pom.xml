@@ -25,7 +25,7 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId></dependency>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-host</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-host-server</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>
 </project>

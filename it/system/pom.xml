@@ -29,7 +29,7 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-mds</artifactId></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId></dependency>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-host</artifactId></dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-host-server</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <!-- Maven must build the distribution before the tests that run it. -->

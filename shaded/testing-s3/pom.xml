@@ -32,6 +32,7 @@
               <exclude>io.spirula:spirula-mds</exclude>
               <exclude>io.spirula:spirula-rbd</exclude>
               <exclude>io.spirula:spirula-erasure</exclude>
+              <exclude>io.spirula:spirula-host-core</exclude>
               <exclude>io.spirula:spirula-testing-rados</exclude>
             </excludes>
           </artifactSet>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>spirula-testing-rados</artifactId>
   <name>Spirula testing rados</name>
-  <description>The monitors and OSDs of a cluster in memory. Applications use spirula-testing.</description>
+  <description>The daemons of a cluster in memory. Applications use spirula-testing.</description>
 
   <properties>
     <module.name>io.spirula.testing.rados</module.name>
@@ -18,10 +18,7 @@
   <dependencies>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-librados</artifactId></dependency>
     <!-- All stores are in memory. RocksDB and the compressors would add 80 MB to every application's tests. -->
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-mon</artifactId>
-      <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency><groupId>io.spirula</groupId><artifactId>spirula-osd</artifactId>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-host-core</artifactId>
       <exclusions>
         <exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion>
         <exclusion><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></exclusion>

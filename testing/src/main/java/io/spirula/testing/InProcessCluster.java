@@ -1,26 +1,17 @@
 package io.spirula.testing;
 
 import io.spirula.common.auth.Keyring;
-import io.spirula.common.types.EntityName;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.mgr.daemon.MgrDaemon;
-import io.spirula.testing.rados.ClusterBlueprint;
-import io.spirula.testing.rados.ClusterReactor;
 import io.spirula.testing.rados.RadosCluster;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.random.RandomGenerator;
 
 /**
  * A cluster within this process: one or more monitors with their managers, some OSDs, and metadata servers if they are
- * wanted, on free ports of 127.0.0.1 and two threads, with all data in memory. The cluster is healthy when
- * {@link Builder#start} returns. Closing it removes everything. Spirula's clients and upstream Ceph's can use it like
- * any other cluster.
+ * wanted, on free ports of 127.0.0.1, with all data in memory. The cluster is healthy when {@link Builder#start}
+ * returns. Closing it removes everything. Spirula's clients and upstream Ceph's can use it like any other cluster.
  *
  * <pre>{@code
  * try (InProcessCluster cluster = InProcessCluster.builder().osds(3).start();
@@ -32,7 +23,6 @@ import java.util.random.RandomGenerator;
  */
 public final class InProcessCluster implements AutoCloseable {
     private final RadosCluster rados;
-    private final List<InProcessMds> metadataServers = new ArrayList<>();
 
     private InProcessCluster(RadosCluster rados) {
         this.rados = rados;
@@ -45,7 +35,6 @@ public final class InProcessCluster implements AutoCloseable {
     /** Builds a cluster. */
     public static final class Builder {
         private final RadosCluster.Builder rados = RadosCluster.builder(MgrDaemon::factory);
-        private int mds;
 
         private Builder() {}
 
@@ -66,7 +55,7 @@ public final class InProcessCluster implements AutoCloseable {
          * example by {@code fs volume create}.
          */
         public Builder mds(int count) {
-            mds = count;
+            rados.mds(count);
             return this;
         }
 
@@ -95,32 +84,8 @@ public final class InProcessCluster implements AutoCloseable {
 
         /** Starts the cluster and returns once it is healthy. */
         public InProcessCluster start() {
-            InProcessCluster cluster = new InProcessCluster(rados.start());
-            try {
-                cluster.startMetadataServers(mds);
-                return cluster;
-            } catch (RuntimeException e) {
-                cluster.close();
-                throw e;
-            }
+            return new InProcessCluster(rados.start());
         }
-    }
-
-    private void startMetadataServers(int count) {
-        ClusterReactor thread = rados.thread();
-        RandomGenerator random = new SecureRandom();
-        for (int i = 0; i < count; i++) {
-            EntityName name = new EntityName(EntityType.MDS, ClusterBlueprint.monitorName(i));
-            String create = "{\"prefix\":\"auth get-or-create\",\"entity\":\"" + name + "\",\"caps\":"
-                    + "[\"mds\",\"allow\",\"mon\",\"allow profile mds\",\"mgr\",\"allow profile mds\",\"osd\",\"allow rwx\"]}";
-            Keyring keyring = Keyring.parse(
-                    rados.probe().monCommand(create).orThrow().output().utf8());
-            InProcessMds server = new InProcessMds(name, keyring, rados.blueprint(), thread.reactor(), random);
-            metadataServers.add(server);
-            thread.run(server::start);
-        }
-        RadosCluster.await(
-                "every metadata server is a standby", () -> count == 0 || count == rados.metadataServers(), () -> "");
     }
 
     // ---- access to the cluster
@@ -223,10 +188,6 @@ public final class InProcessCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (InProcessMds server : metadataServers) {
-            rados.thread().await(done -> server.stop(() -> done.accept(server)));
-        }
-        metadataServers.clear();
         rados.close();
     }
 }

@@ -16,7 +16,6 @@ import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
-import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.daemon.StartupConfigFetcher;
 import io.spirula.common.maps.mon.MonInfo;
@@ -113,7 +112,7 @@ public final class MdsMain {
         RandomGenerator random = new SecureRandom();
         NettyReactor reactor = program.startReactor("mds");
         try (MetricsEndpoint metrics = new MetricsEndpoint(config, address.host())) {
-            SortedMap<String, String> metadata = HostMetadata.collect();
+            SortedMap<String, String> metadata = program.hostMetadata();
             metadata.putAll(ReportedCephVersion.METADATA);
             if (!metrics.address().isEmpty()) {
                 metadata.put(PrometheusTextWriter.ENDPOINT_ADDRESS, metrics.address());

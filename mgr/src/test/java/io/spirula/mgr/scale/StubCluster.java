@@ -6,6 +6,7 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.OsdIdParser;
+import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.maps.OsdMap;
@@ -58,7 +59,7 @@ final class StubCluster {
         mon warn on pool pg num not power of two = false
         """;
 
-    final Map<String, String> hostMetadata = MonMain.metadata();
+    final Map<String, String> hostMetadata = MonMain.metadata(HostMetadata.collect());
     final List<StubOsd> osds = new ArrayList<>();
     final List<StubMessenger> monitors = new ArrayList<>();
     final List<StubMessenger> managers = new ArrayList<>();

@@ -18,7 +18,6 @@ import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
-import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.mgrlink.MonToMgrInterface;
@@ -28,6 +27,9 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.mon.quorum.MonState;
+import io.spirula.mon.store.KeyValueStore;
+import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import java.nio.file.Files;
@@ -37,9 +39,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +62,7 @@ public final class MonMain {
 
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration MANAGER_STOP_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration STATE_TIMEOUT = Duration.ofMinutes(1);
     private static final String EXTRACT = "--extract-monmap";
     private static final String INJECT = "--inject-monmap";
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap", EXTRACT, INJECT);
@@ -109,7 +115,7 @@ public final class MonMain {
                 return 0;
             }
             program.installSignalHandlers(log);
-            host(program, options.config(), log, managers);
+            host(program, options.config(), log, managers, _ -> {});
             return 0;
         });
     }
@@ -129,8 +135,17 @@ public final class MonMain {
         }
     }
 
-    /** Runs a monitor and its manager until their owner stops them. Throws the reason if the monitor fails. */
-    public static void host(DaemonOwner program, Config local, DaemonLogControl log, ManagerProvider managers)
+    /**
+     * Runs a monitor and its manager until their owner stops them. Throws the reason if the monitor fails.
+     *
+     * @param started receives a source of the monitor's state for other threads, as soon as the monitor listens
+     */
+    public static void host(
+            DaemonOwner program,
+            Config local,
+            DaemonLogControl log,
+            ManagerProvider managers,
+            Consumer<Supplier<MonState>> started)
             throws InterruptedException {
         Config given = withInstalledRunbook(local);
         String name = given.name().id();
@@ -140,19 +155,32 @@ public final class MonMain {
         }
         try (RocksKeyValueStore store = RocksKeyValueStore.open(Path.of(given.get(MON_DATA), "store.db"))) {
             Config config = MonDaemon.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
-            serve(program, config, store, crashes, log, managers);
+            serve(program, config, store, crashes, log, managers, started);
         }
         program.rethrow();
         LOG.info("mon.{} stopped", name);
     }
 
+    /** Runs a monitor like {@link #host}, on a store in memory in place of {@code mon_data}. */
+    public static void hostInMemory(
+            DaemonOwner program,
+            Config config,
+            MemoryKeyValueStore store,
+            ManagerProvider managers,
+            Consumer<Supplier<MonState>> started)
+            throws InterruptedException {
+        serve(program, config, store, program.recordCrashes(config, null), DaemonLogControl.NONE, managers, started);
+        program.rethrow();
+    }
+
     private static void serve(
             DaemonOwner program,
             Config config,
-            RocksKeyValueStore store,
+            KeyValueStore store,
             CrashReporter crashes,
             DaemonLogControl log,
-            ManagerProvider managers)
+            ManagerProvider managers,
+            Consumer<Supplier<MonState>> started)
             throws InterruptedException {
         String name = config.name().id();
         EntityName managerName =
@@ -172,7 +200,7 @@ public final class MonMain {
                     commits,
                     messengers(reactor, random, config, program.heapBytes()),
                     config,
-                    metadata(),
+                    metadata(program.hostMetadata()),
                     (link, context) -> {
                         manager.complete(managers.on(
                                         managerReactor,
@@ -188,6 +216,7 @@ public final class MonMain {
                 d.start();
                 return d;
             });
+            started.accept(() -> stateOf(daemon, reactor));
             program.joining();
             LOG.info("mon.{} listens on {}", name, daemon.addrs());
             crashes.startPosting(() -> CompletableFuture.supplyAsync(() -> ownAccess(daemon, config), reactor)
@@ -208,6 +237,14 @@ public final class MonMain {
             commits.close();
             managerReactor.close();
             program.end(reactor);
+        }
+    }
+
+    private static MonState stateOf(MonDaemon daemon, Reactor reactor) {
+        try {
+            return BlockingReactorCall.get(reactor, () -> daemon.quorum().state(), STATE_TIMEOUT);
+        } catch (TimeoutException | RejectedExecutionException e) {
+            return MonState.PROBING; // A monitor that hangs or has stopped is in no quorum.
         }
     }
 
@@ -237,8 +274,8 @@ public final class MonMain {
     }
 
     /** Returns the properties of the monitor and its host, as {@code ceph mon metadata} shows them. */
-    public static Map<String, String> metadata() {
-        Map<String, String> metadata = HostMetadata.collect();
+    public static Map<String, String> metadata(Map<String, String> ofHost) {
+        Map<String, String> metadata = new TreeMap<>(ofHost);
         metadata.putAll(ReportedCephVersion.METADATA);
         metadata.put("compression_algorithms", "none");
         metadata.put("device_ids", "");

@@ -21,8 +21,7 @@ import java.util.Map;
 
 /** Stores and removes the secrets of OSDs. Source of their names: Ceph's doc/dev/config-key.rst. */
 public record OsdSecretStore(AuthService auth, ConfigKeyService values) {
-    private static final Map<String, String> CAPS =
-            Map.of("mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *");
+
     private static final int DMCRYPT_BYTES_MAX = 65_536;
 
     /**
@@ -91,7 +90,7 @@ public record OsdSecretStore(AuthService auth, ConfigKeyService values) {
 
     void store(int osd, Uuid uuid, SuppliedSecrets given) {
         if (!given.cephx.isEmpty()) {
-            auth.put(OsdIdParser.name(osd), new EntityAuth(given.cephx, CAPS));
+            auth.put(OsdIdParser.name(osd), new EntityAuth(given.cephx, EntityAuth.OSD_CAPS));
         }
         if (!given.dmcrypt.isEmpty()) {
             String caps = "allow command \"config-key get\" with key=\"" + dmcrypt(uuid) + "\"";

@@ -1,54 +1,30 @@
 package io.spirula.osd.daemon;
 
-import static io.spirula.common.config.GlobalConf.CLUSTER_ADDR;
-import static io.spirula.common.config.GlobalConf.PUBLIC_ADDR;
 import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_DB_PATH;
 import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_PATH;
 import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_SIZE;
 import static io.spirula.common.config.OsdConf.OSD_CLASS;
-import static io.spirula.common.config.OsdConf.OSD_CLIENT_MESSAGE_CAP;
-import static io.spirula.common.config.OsdConf.OSD_CLIENT_MESSAGE_SIZE_CAP;
 import static io.spirula.common.config.OsdConf.OSD_COMMIT_DELAY_MAX;
 import static io.spirula.common.config.OsdConf.OSD_DATA;
 import static io.spirula.common.config.OsdConf.OSD_UUID;
 import static io.spirula.common.config.RecoveryConf.OSD_TARGET_PG_LOG_ENTRIES_PER_OSD;
 
-import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.DaemonLogControl;
-import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.HostName;
 import io.spirula.common.config.Setting;
-import io.spirula.common.config.SystemNameService;
-import io.spirula.common.daemon.BindAddressPicker;
 import io.spirula.common.daemon.CrashReporter;
 import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
-import io.spirula.common.daemon.HostMetadata;
-import io.spirula.common.daemon.MetricsEndpoint;
-import io.spirula.common.daemon.StartupConfigFetcher;
-import io.spirula.common.encoding.DataBufferPool;
-import io.spirula.common.maps.mon.MonInfo;
-import io.spirula.common.metrics.text.Labels;
-import io.spirula.common.metrics.text.PrometheusTextWriter;
-import io.spirula.common.monclient.InitialMonitors;
-import io.spirula.common.monclient.MonClientSettings;
-import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.PortRange;
-import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.store.ProgressPrinter;
-import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
-import io.spirula.osd.cls.ObjectClassRegistry;
-import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.OsdMemoryBudget;
@@ -67,11 +43,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,9 +62,7 @@ public final class OsdMain {
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap");
     private static final String FSCK = "--fsck";
     private static final String STORE_KIND = "type";
-    private static final long LEAVE_SECONDS = 8;
     private static final long HEAP_BYTES_PER_LOG_ENTRY = 1024;
-    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
 
     /** The number of times that a process rebuilds its database. A disk that damages it more often is failing. */
     private static final int MAX_REBUILDS = 3;
@@ -126,28 +97,40 @@ public final class OsdMain {
                 : config.withDefaults(Map.of(OSD_TARGET_PG_LOG_ENTRIES_PER_OSD.name(), Long.toString(entries)));
     }
 
-    /** Returns the settings with the metadata of this host and the store. */
-    private OsdSettings withMetadata(Config config, BlockDevice device, MetricsEndpoint metrics) {
-        SortedMap<String, String> metadata = HostMetadata.collect();
-        metadata.putAll(OsdStoreMetadataReport.read(dataDir, device));
-        metadata.put("front_iface", BindAddressPicker.interfaceOf(config.get(PUBLIC_ADDR)));
-        metadata.put("back_iface", BindAddressPicker.interfaceOf(config.get(CLUSTER_ADDR)));
-        if (!metrics.address().isEmpty()) {
-            metadata.put(PrometheusTextWriter.ENDPOINT_ADDRESS, metrics.address());
-        }
-        OsdSettings complete = OsdSettings.of(config, HostName.brief(), metadata);
-        String chosen = OsdStoreMetadataReport.chosenClass(dataDir);
-        return chosen.isEmpty() ? complete : complete.withCrushClass(chosen);
-    }
+    /** The OSD's directory, and the disk under it. */
+    private final class Directory implements OsdRunner.Medium {
+        private final BlockDevice device = BlockDevice.under(dataDir);
 
-    /**
-     * Returns the configuration with a default for {@code osd_class}: hdd or ssd, as the kernel reports for the store's
-     * disk.
-     */
-    private Config withClass(Config config, BlockDevice device) {
-        return isMemoryStore() || config.ifSet(OSD_CLASS).isPresent()
-                ? config
-                : config.withDefaults(Map.of("osd_class", device.type()));
+        /** Adds a default for {@code osd_class}: hdd or ssd, as the kernel reports for the store's disk. */
+        @Override
+        public Config complete(Config placed) {
+            Config complete = isMemoryStore() || placed.ifSet(OSD_CLASS).isPresent()
+                    ? placed
+                    : placed.withDefaults(Map.of("osd_class", device.type()));
+            OsdMemoryBudget.follow(complete, dataDir);
+            return complete;
+        }
+
+        @Override
+        public OsdSettings settings(Config complete, String host, Map<String, String> ofHost) {
+            Map<String, String> metadata = OsdStoreMetadataReport.read(dataDir, device);
+            metadata.putAll(ofHost);
+            OsdSettings usual = OsdSettings.of(complete, host, metadata);
+            String chosen = OsdStoreMetadataReport.chosenClass(dataDir);
+            return chosen.isEmpty() ? usual : usual.withCrushClass(chosen);
+        }
+
+        @Override
+        public long requestBytes(long usual) {
+            return memory.requestBytes(usual);
+        }
+
+        @Override
+        public RuntimeException explain(RuntimeException failure) {
+            return leadsToRebuild(failure)
+                    ? new OsdException("the store's database is damaged; restarting to rebuild it")
+                    : failure;
+        }
     }
 
     /** Runs the program and returns the exit code. */
@@ -332,7 +315,7 @@ public final class OsdMain {
             throw new OsdException("there is no OSD in " + dataDir + ": make one with --mkfs");
         }
         program.recordCrashes(config, OSD_DATA)
-                .startPosting(() -> new CrashReporter.MonitorAccess(config, keyring(), monitors()));
+                .startPosting(() -> new CrashReporter.MonitorAccess(config, keyring(), OsdRunner.monitors(config)));
         if (!program.awaitRestartDelay(RESTART_DELAY_MAX)) {
             return 0;
         }
@@ -356,10 +339,6 @@ public final class OsdMain {
 
     private Keyring keyring() {
         return options.keyring(dataDir.resolve("keyring").toString());
-    }
-
-    private List<MonInfo> monitors() {
-        return InitialMonitors.find(config, new SystemNameService(LOOKUP_TIMEOUT));
     }
 
     private boolean leadsToRebuild(@Nullable RuntimeException failure) {
@@ -401,110 +380,18 @@ public final class OsdMain {
 
     /** Runs the OSD until the process is told to end. Throws the reason if the OSD fails. */
     private void runDaemon(DaemonLogControl log) throws InterruptedException {
-        Keyring keyring = keyring();
-        List<MonInfo> monitors = monitors();
-        NettyReactor reactor = program.startReactor("osd", this::broken);
-        try {
+        var runner = new OsdRunner(
+                program, new DaemonCommandLine(config, false, options.values()), keyring(), new Directory(), log);
+        try (NettyReactor reactor = program.startReactor("osd", this::broken)) {
             ObjectStore store = isMemoryStore() ? memory(reactor) : openWithoutOrphanedSpace(reactor);
-            try {
-                DaemonOwner.on(reactor, () -> {
-                    OsdMetaStore.open(store).check(options.fsid(), settings.whoami());
-                    return store;
-                });
-                EntityId self = new EntityId(EntityType.OSD, settings.whoami());
-                Config central = new StartupConfigFetcher(program, reactor, keyring, monitors).addTo(config, self);
-                if (central != null) {
-                    program.joining();
-                    runOn(store, reactor, central, keyring, monitors, log);
-                }
-            } catch (RuntimeException e) {
-                program.failed(e);
-            }
-            if (!program.hasFailed()) {
-                closeLast(reactor, store);
-            } else if (store instanceof ExtentStore files
+            if (!runner.run(store, reactor)
+                    && store instanceof ExtentStore files
                     && (program.outlivesDaemon() || leadsToRebuild(program.failure()))) {
                 program.end(reactor); // first, because its remaining tasks use the store
                 files.abandon();
             }
-        } finally {
-            reactor.close();
         }
         program.rethrow();
-    }
-
-    private void runOn(
-            ObjectStore store,
-            NettyReactor reactor,
-            Config central,
-            Keyring keyring,
-            List<MonInfo> monitors,
-            DaemonLogControl log)
-            throws InterruptedException {
-        BlockDevice device = BlockDevice.under(dataDir);
-        Config placed = withClass(
-                BindAddressPicker.choose(
-                        central, monitors.stream().map(MonInfo::addrs).toList()),
-                device);
-
-        String host =
-                OsdSettings.of(placed, HostName.brief(), Map.of()).publicAddr().host();
-        try (MetricsEndpoint metrics = new MetricsEndpoint(placed, host)) {
-            OsdMemoryBudget.follow(placed, dataDir);
-            RandomGenerator random = new SecureRandom();
-            PortRange ports = BindAddressPicker.ports(placed);
-            OsdDaemon.OsdDependencies env = new OsdDaemon.OsdDependencies(
-                    withMetadata(placed, device, metrics),
-                    reactor,
-                    random,
-                    store,
-                    NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
-                            .adjusted(o -> o.withPorts(ports).withLentData(DataBufferPool.SHARED)),
-                    clients(placed),
-                    monitors,
-                    MonClientSettings.of(placed),
-                    AuthSettings.configured(EntityType.OSD, placed),
-                    keyring,
-                    ObjectClassRegistry.installed(),
-                    ObjectHookRegistry.installed(),
-                    new CrushLocationHookProcess(),
-                    program::failed);
-            runUntilStop(env, reactor, placed, metrics, log);
-        }
-    }
-
-    private void runUntilStop(
-            OsdDaemon.OsdDependencies env,
-            NettyReactor reactor,
-            Config placed,
-            MetricsEndpoint metrics,
-            DaemonLogControl log)
-            throws InterruptedException {
-        OsdDaemon daemon = DaemonOwner.on(reactor, () -> {
-            OsdDaemon d = new OsdDaemon(env);
-            d.setLoadAverage(HostMetadata::loadPerProcessor);
-            d.start();
-            return d;
-        });
-        Labels labels = Labels.of("ceph_daemon", "osd." + settings.whoami());
-        metrics.setSource(MetricsEndpoint.counters(reactor, daemon.counters(), labels));
-        AdminSocketService adminSocket =
-                DaemonOwner.on(reactor, () -> AdminSocketService.open(placed, daemon.commandTable(), reactor, log));
-        program.awaitStop(placed, reactor);
-        adminSocket.close();
-        CountDownLatch left = new CountDownLatch(1);
-        reactor.execute(() -> {
-            RuntimeException why = program.failure();
-            if (why == null) {
-                daemon.stop(left::countDown);
-            } else if (leadsToRebuild(why)) {
-                daemon.fail(
-                        new OsdException("the store's database is damaged; restarting to rebuild it"), left::countDown);
-            } else {
-                daemon.fail(why, left::countDown);
-            }
-        });
-        left.await(LEAVE_SECONDS, TimeUnit.SECONDS);
     }
 
     private StoreOptions limits() {
@@ -555,18 +442,6 @@ public final class OsdMain {
         }
     }
 
-    /** Closes the store as the reactor's last task. A queued step of a recovery would use freed native memory. */
-    private void closeLast(NettyReactor reactor, ObjectStore store) throws InterruptedException {
-        reactor.execute(() -> {
-            try {
-                store.close();
-            } finally {
-                reactor.abort(new OsdException("the OSD has stopped"));
-            }
-        });
-        program.end(reactor);
-    }
-
     private static void close(NettyReactor reactor, ObjectStore store) throws InterruptedException {
         DaemonOwner.on(reactor, () -> {
             store.close();
@@ -594,13 +469,5 @@ public final class OsdMain {
             // the same error as for an empty file
         }
         throw new OsdException("there is no OSD in " + dataDir + ": make one with --mkfs");
-    }
-
-    /** Returns the messenger options for clients, with the limits for requests held in memory. */
-    private MessengerOptions clients(Config config) {
-        MessengerOptions options = MessengerOptions.osd().withHeap(program.heapBytes());
-        long bytes = config.ifSet(OSD_CLIENT_MESSAGE_SIZE_CAP).orElse(memory.requestBytes(options.heldBytesMax()));
-        long messages = config.get(OSD_CLIENT_MESSAGE_CAP);
-        return options.withHeldMax(bytes, (int) Math.min(Integer.MAX_VALUE, messages));
     }
 }

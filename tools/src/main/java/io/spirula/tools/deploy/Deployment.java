@@ -1,6 +1,7 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.host.setup.ClusterCommandClient;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;

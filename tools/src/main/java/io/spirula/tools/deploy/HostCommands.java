@@ -1,9 +1,6 @@
 package io.spirula.tools.deploy;
 
-import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.auth.Keyring;
-import io.spirula.common.types.EntityName;
-import io.spirula.common.types.Uuid;
+import io.spirula.host.setup.NewCluster;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
@@ -43,17 +40,12 @@ record HostCommands(Deployment deployment) {
 
     /** Returns the script that creates the first monitor, with new keys. */
     static String firstMonitor(String name, String address, SecureRandom random, Instant now) {
-        Keyring admin = Keyring.EMPTY.withNewKey(EntityName.client("admin"), EntityAuth.ADMIN_CAPS, random, now);
-        Keyring mon = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now);
-        String conf = "[global]\n\tfsid = " + Uuid.random(random) + "\n\tmon_host = "
+        NewCluster cluster = NewCluster.generate(List.of(), random, now);
+        String conf = "[global]\n\tfsid = " + cluster.fsid() + "\n\tmon_host = "
                 + (address.contains(":") ? "[" + address + "]" : address);
-        String adminKeyring = admin.print().strip();
+        String adminKeyring = cluster.adminKeyring().print().strip();
         return HostScript.CREATE_FIRST_MONITOR.with(
-                name,
-                address,
-                conf,
-                adminKeyring,
-                adminKeyring + "\n" + mon.print().strip());
+                name, address, conf, adminKeyring, cluster.keyring().print().strip());
     }
 
     /** Returns the numeric IP address for a host's address or name. */

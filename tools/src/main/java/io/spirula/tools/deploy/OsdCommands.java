@@ -1,10 +1,10 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.host.setup.NewOsd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +28,7 @@ record OsdCommands(Deployment deployment) {
                     .println(name + ": " + layout.data() + " is osd."
                             + owner.path("osd").asText() + " already");
         } else {
-            start(host, name, layout, uuid, Map.of("uuid", uuid));
+            start(host, name, layout, uuid, NewOsd.ANY_ID);
         }
     }
 
@@ -76,7 +76,7 @@ record OsdCommands(Deployment deployment) {
             deployment.cluster().run("osd ok-to-stop", Map.of("ids", List.of(id)));
             retire(host, name, id, "osd destroy");
         }
-        start(host, name, layout, uuid, Map.of("uuid", uuid, "id", Integer.parseInt(id)));
+        start(host, name, layout, uuid, Integer.parseInt(id));
     }
 
     private void requireUnneeded(String id) {
@@ -101,15 +101,10 @@ record OsdCommands(Deployment deployment) {
         });
     }
 
-    private void start(Host host, String name, OsdLayout layout, String uuid, Map<String, Object> osd) {
-        JsonNode created = deployment.cluster().run("osd new", new TreeMap<>(osd));
-        String id = created.path("osdid").asText();
-        List<String> caps = List.of("mon", "allow profile osd", "mgr", "allow profile osd", "osd", "allow *");
-        String keyring = deployment
-                .cluster()
-                .run("auth get-or-create", Map.of("entity", "osd." + id, "caps", caps, "format", "plain"))
-                .asText();
-        deployment.run(host, name, "start osd." + id, layout.startScript(id, uuid, keyring));
+    private void start(Host host, String name, OsdLayout layout, String uuid, int wantedId) {
+        NewOsd osd = NewOsd.register(deployment.cluster(), uuid, wantedId);
+        String id = Integer.toString(osd.id());
+        deployment.run(host, name, "start osd." + id, layout.startScript(id, uuid, osd.keyring()));
         deployment.await("osd." + id + " is up", START, () -> Deployment.isUp(entry(id)) ? null : "it is down");
     }
 

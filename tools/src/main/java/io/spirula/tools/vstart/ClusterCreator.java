@@ -1,12 +1,9 @@
 package io.spirula.tools.vstart;
 
 import io.spirula.common.admin.DaemonLogControl;
-import io.spirula.common.auth.CryptoKey;
-import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.auth.KeyType;
-import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
-import io.spirula.common.types.Uuid;
+import io.spirula.common.types.EntityType;
+import io.spirula.host.setup.NewCluster;
 import io.spirula.osd.daemon.OsdMain;
 import io.spirula.tools.launch.MonCommand;
 import java.io.IOException;
@@ -14,7 +11,6 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -43,11 +39,17 @@ record ClusterCreator(ClusterDirectory clusterDir, ClusterSpec plan) {
 
     private void fill() throws IOException {
         clusterDir.createDirectories(plan.daemons());
-        clusterDir.writeConf(plan, Uuid.random(RANDOM).toString());
+        List<EntityName> withOwnKeys = plan.daemons().stream()
+                .map(EntityName::parse)
+                .filter(name -> name.type() != EntityType.MON)
+                .toList();
+        NewCluster cluster = NewCluster.generate(withOwnKeys, RANDOM, Instant.now());
+        clusterDir.writeConf(plan, cluster.fsid().toString());
         if (plan.gatewayPort() > 0) {
             clusterDir.writeGatewayConf(plan.gatewayPort(), secret(10), secret(20));
         }
-        writeKeyrings();
+        clusterDir.writePrivately(clusterDir.keyring(), cluster.adminKeyring().print());
+        clusterDir.writePrivately(clusterDir.daemonsKeyring(), cluster.keyring().print());
         // An exception would end the stream while other threads still write to the directory.
         List<String> failed = CompletableFuture.supplyAsync(() -> plan.daemons().parallelStream()
                         .filter(daemon -> makeStore(daemon) != 0)
@@ -64,28 +66,6 @@ record ClusterCreator(ClusterDirectory clusterDir, ClusterSpec plan) {
         byte[] secret = new byte[bytes];
         RANDOM.nextBytes(secret);
         return HexFormat.of().withUpperCase().formatHex(secret);
-    }
-
-    private void writeKeyrings() throws IOException {
-        Instant now = Instant.now();
-        Keyring admin = Keyring.EMPTY.withNewKey(EntityName.client("admin"), EntityAuth.ADMIN_CAPS, RANDOM, now);
-        Keyring all = admin.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, RANDOM, now);
-        for (String daemon : plan.daemons()) {
-            if (!daemon.startsWith("mon.")) {
-                CryptoKey key = CryptoKey.generate(KeyType.AES256K, RANDOM, now);
-                all = all.with(EntityName.parse(daemon), new EntityAuth(key, capsOf(daemon)));
-            }
-        }
-        clusterDir.writePrivately(clusterDir.keyring(), admin.print());
-        clusterDir.writePrivately(clusterDir.daemonsKeyring(), all.print());
-    }
-
-    private static Map<String, String> capsOf(String daemon) {
-        return switch (daemon.substring(0, daemon.indexOf('.'))) {
-            case "osd" -> EntityAuth.OSD_CAPS;
-            case "mds" -> EntityAuth.MDS_CAPS;
-            default -> EntityAuth.RGW_CAPS;
-        };
     }
 
     /** Runs a daemon's {@code --mkfs} in this process, because starting a JVM takes longer. Returns the exit code. */

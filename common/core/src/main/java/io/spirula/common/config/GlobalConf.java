@@ -56,7 +56,7 @@ public final class GlobalConf {
     public static final Setting<String> CRASH_DIR = ALL.text("crash_dir", "/var/lib/ceph/crash")
             .flags("startup")
             .effect(LOCAL)
-            .about("directory in which daemons keep crash reports until they have posted them");
+            .about("directory in which daemons keep crash reports until they have posted them; empty for no reports");
     public static final Setting<String> DEBUG_AUTH =
             ALL.levels("debug_auth", "1/5").about("log level of the subsystem auth: for the log and for memory");
     public static final Setting<String> DEBUG_BLUESTORE = ALL.levels("debug_bluestore", "1/5")

@@ -86,6 +86,9 @@ public final class CrashReporter {
      * @param access called on the reporter's thread before each session
      */
     public void startPosting(Supplier<MonitorAccess> access) throws InterruptedException {
+        if (isOff()) {
+            return;
+        }
         Thread thread = new Thread(() -> run(access), "crash-reporter");
         thread.setDaemon(true);
         thread.start();
@@ -186,6 +189,9 @@ public final class CrashReporter {
 
     /** Runs a step, and logs the first failure of each kind. */
     private void attempt(Step step) {
+        if (isOff()) {
+            return;
+        }
         try {
             step.run();
         } catch (InterruptedException e) {
@@ -195,5 +201,9 @@ public final class CrashReporter {
                 LOG.warn("cannot record or post crash reports in {} (crash_dir): {}", path, e.toString());
             }
         }
+    }
+
+    private boolean isOff() {
+        return path.toString().isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import static io.spirula.common.config.OsdConf.OSD_OP_THREAD_SUICIDE_TIMEOUT;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.HostName;
 import io.spirula.common.config.Setting;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -11,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -47,6 +49,18 @@ public abstract class DaemonOwner {
     /** Returns the daemon's part of the heap in bytes. Its queues, buffers and caches are fractions of that. */
     public long heapBytes() {
         return heapBytes;
+    }
+
+    /** Returns the name of the daemon's host, with its domain if it has one. */
+    public String hostName() {
+        return HostName.full();
+    }
+
+    /** Returns the properties of the daemon's host, as {@code ceph osd metadata} shows them. */
+    public final SortedMap<String, String> hostMetadata() {
+        SortedMap<String, String> metadata = HostMetadata.collect();
+        metadata.put("hostname", hostName());
+        return metadata;
     }
 
     /**

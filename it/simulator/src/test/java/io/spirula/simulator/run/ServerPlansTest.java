@@ -2,6 +2,8 @@ package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddr;
@@ -12,6 +14,7 @@ import io.spirula.host.plan.FaultTolerance;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.plan.Layout;
 import io.spirula.host.plan.MonitorPlan;
+import io.spirula.host.plan.MonitorTurn;
 import io.spirula.host.plan.PgSummary;
 import io.spirula.host.plan.PoolPlan;
 import io.spirula.host.plan.RecoveryPlan;
@@ -104,17 +107,40 @@ class ServerPlansTest {
             return await(ClusterState.read(admin));
         }
 
+        void setTebibytes(int osd, double size) {
+            run(ClusterCommand.of("osd crush reweight", "name", "osd." + osd, "weight", size));
+        }
+
+        void requireCompleteMappings() {
+            OsdMap map = cluster.osdMap();
+            map.pools()
+                    .forEach((id, pool) -> assertThat(map.poolToUpActing(id))
+                            .allSatisfy(pg ->
+                                    assertThat(pg.up()).hasSize(pool.size()).doesNotContain(UpActing.NONE)));
+        }
+
         PgPool pool(String name) {
             return Objects.requireNonNull(cluster.osdMap().pool(cluster.osdMap().poolId(name)));
         }
 
         /** Follows the plan, as a server that is often killed between two commands, until nothing is left to do. */
         void settle() {
+            settle(0);
+        }
+
+        /** Settles as if the pools used that many further bytes. */
+        void settle(long moreBytes) {
             RandomGenerator random = simulation.newRandom();
             for (int round = 0, quiet = 0; quiet < 3; round++) {
                 assertThat(round).as(cluster::state).isLessThan(200);
                 ClusterState before = state();
-                List<ClusterCommand> due = PoolPlan.next(before);
+                List<ClusterCommand> due = PoolPlan.next(new ClusterState(
+                        before.map(),
+                        before.monitors(),
+                        before.quorum(),
+                        before.records(),
+                        before.actingSizes(),
+                        before.rawBytes() + moreBytes));
                 due.stream().takeWhile(_ -> random.nextInt(10) > 0).forEach(this::run);
                 simulation.runFor(Duration.ofSeconds(2));
                 before.map()
@@ -138,7 +164,7 @@ class ServerPlansTest {
                             KnownDisk.monitorName(real.map().osd(osd).uuid()), EntityAddr.NONE));
             for (int step = 0; step < 20; step++) {
                 var state = new ClusterState(
-                        real.map(), Map.copyOf(monitors), List.copyOf(monitors.keySet()), real.records(), Map.of());
+                        real.map(), Map.copyOf(monitors), List.copyOf(monitors.keySet()), real.records(), Map.of(), 0);
                 MonitorPlan plan = MonitorPlan.of(state);
                 plan.addition().ifPresent(disk -> monitors.put(disk.monitor(), EntityAddr.NONE));
                 plan.removal()
@@ -183,6 +209,40 @@ class ServerPlansTest {
         assertThat(hosts).containsExactly(new FaultTolerance(0, 0), new FaultTolerance(0, 1), new FaultTolerance(1, 1));
         IntStream.of(first).mapToObj(site.cluster.osds()::get).forEach(SimOsd::crash);
         site.readAll();
+    }
+
+    @Test
+    void smallDisksAndHostsGetTheirShardsOnceTheDataFits() {
+        Site site = new Site(1, 13, 4, Layout.forDisks(4), 0, 4, 8, 12);
+        IntStream.of(0, 4, 8, 12).forEach(osd -> site.setTebibytes(osd, osd == 0 ? 0.2 : 10));
+        site.settle();
+        site.requireCompleteMappings();
+
+        site.add(1, 2, 3);
+        IntStream.of(1, 2, 3).forEach(osd -> site.setTebibytes(osd, 0.5));
+        site.settle(4L << 40);
+        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(0, 0));
+
+        site.settle();
+        assertThat(site.state().rawBytes()).isPositive();
+        site.requireCompleteMappings();
+        assertThat(FaultTolerance.ofHosts(site.withPlannedMonitors(0))).isEqualTo(new FaultTolerance(1, 1));
+        site.readAll();
+    }
+
+    @Test
+    void aDiskWhoseMonitorNeverJoinsLetsTheOthersGoFirst() {
+        Site site = new Site(1, 2, 1, Layout.forDisks(2), 0, 1);
+        String stuck = site.state().disks().getFirst().monitor();
+        MonitorTurn turn = new MonitorTurn(0);
+
+        List<Integer> chosen = new ArrayList<>();
+        for (int minute : new int[] {0, 1, 2, 30, 62, 63}) {
+            turn.next(site.state(), stuck, Duration.ofMinutes(minute).toNanos()).ifPresent(site::run);
+            chosen.add(MonitorPlan.of(site.state()).addition().orElseThrow().osd());
+        }
+
+        assertThat(chosen).containsExactly(0, 0, 1, 1, 0, 0);
     }
 
     @Test

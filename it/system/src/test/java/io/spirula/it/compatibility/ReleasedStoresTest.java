@@ -31,7 +31,6 @@ class ReleasedStoresTest {
     void aCrashedClusterCarriesOn(Release release) throws Exception {
         StoredData data = unpack(release);
         try (DiskCluster cluster = new DiskCluster(directory)) {
-            cluster.start();
             Assertions.assertAll(StoredData.contents(cluster).stream().map(contents -> () -> exercise(contents)));
             try (DiskGateway east = new DiskGateway(cluster)) {
                 resumeReplication(data, east);

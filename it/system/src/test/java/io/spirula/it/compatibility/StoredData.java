@@ -60,7 +60,6 @@ record StoredData(Path directory) {
         try (DiskCluster cluster = new DiskCluster(directory);
                 DiskGateway standalone = new DiskGateway(directory.resolve(STANDALONE))) {
             new S3Contents(standalone).write(Round.SETTLED);
-            cluster.start();
             contents(cluster).forEach(Contents::prepare);
             contents(cluster).forEach(contents -> contents.write(Round.SETTLED));
             // The gateway would create its pools with more PGs.
@@ -94,7 +93,6 @@ record StoredData(Path directory) {
 
     private DirectoryImage writeAndCrash() throws Exception {
         try (DiskCluster cluster = new DiskCluster(directory)) {
-            cluster.start();
             try (DiskGateway east = new DiskGateway(cluster);
                     DiskGateway standalone = new DiskGateway(directory.resolve(STANDALONE))) {
                 rados("-p replicated -N settled export " + quoted("pool.export"));

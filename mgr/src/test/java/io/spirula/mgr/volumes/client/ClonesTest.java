@@ -3,18 +3,16 @@ package io.spirula.mgr.volumes.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.command.CommandException;
-import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.GlobalConf;
-import io.spirula.common.config.SystemNameService;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
@@ -23,36 +21,25 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.Quota;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.common.monclient.InitialMonitors;
-import io.spirula.common.msgr.MessageRegistry;
-import io.spirula.common.msgr.netty.NettyMessenger;
-import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
-import io.spirula.mds.daemon.MdsDaemon;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.store.OmapTable;
 import io.spirula.mgr.client.ClientRuntime;
 import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mgr.volumes.SubvolumeBackend;
 import io.spirula.testing.rados.RadosCluster;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -97,8 +84,6 @@ class ClonesTest {
     private final List<Rados> connections = new CopyOnWriteArrayList<>();
     private volatile boolean osdsAnswer;
     private RadosCluster cluster;
-    private NettyReactor reactor;
-    private MdsDaemon daemon;
     private Config config;
     private MdsClient client;
     private SubvolumeBackend.Volume volume;
@@ -108,58 +93,28 @@ class ClonesTest {
     private String group;
 
     @BeforeAll
-    void startCluster(@TempDir Path directory) throws IOException {
+    void startCluster(@TempDir Path directory) {
         cluster = RadosCluster.builder(MgrDaemon::factory)
                 .osds(1)
+                .mds(1)
                 .poolPlacementGroups(1)
                 .start();
         config = Config.of(EntityName.client("admin"), CephConf.load(cluster.writeConf(directory)));
-        Path keyring = directory.resolve("mds.keyring");
         try (Rados rados = cluster.connect()) {
             rados.createPool("meta");
             rados.createPool("data");
             rados.monCommand(json("fs new", "fs_name", "a", "metadata", "meta", "data", "data"))
                     .orThrow();
-            String create = """
-                    {"prefix": "auth get-or-create", "entity": "mds.a",
-                     "caps": ["mds", "allow", "mon", "allow profile mds", "osd", "allow rwx"]}""";
-            Files.writeString(
-                    keyring, rados.monCommand(create).orThrow().output().utf8());
         }
-        startDaemon(config.as(EntityName.parse("mds.a")).with(Map.of("keyring", keyring.toString())));
         try (MdsClient maps = MdsClient.connect(config, FsMap.NONE)) {
             volume = new SubvolumeBackend.Volume(maps.map().idOf("a"), Map.of(), List.of());
         }
         client = MdsClient.connect(config, volume.id());
     }
 
-    private void startDaemon(Config own) {
-        var random = new Random(1);
-        reactor = NettyReactor.start("mds");
-        var env = new MdsDaemon.MdsDependencies(
-                own,
-                Long.MAX_VALUE,
-                reactor,
-                random,
-                NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS),
-                EntityAddr.msgr2("127.0.0.1", 0, 0),
-                InitialMonitors.find(own, new SystemNameService(Duration.ofSeconds(30))),
-                AuthSettings.configured(EntityType.MDS, own),
-                RadosInternals.keyring(own),
-                List.of(),
-                Map.of(),
-                why -> {});
-        daemon = await(CompletableFuture.supplyAsync(() -> new MdsDaemon(env), reactor));
-        reactor.execute(daemon::start);
-    }
-
     @AfterAll
     void stopCluster() {
         client.close();
-        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-        reactor.execute(() -> daemon.stop(() -> stopped.complete(true)));
-        await(stopped);
-        reactor.close();
         cluster.close();
     }
 
@@ -581,11 +536,8 @@ class ClonesTest {
     }
 
     private void tell(String prefix) {
-        CompletableFuture<CommandHandlerResult> outcome = new CompletableFuture<>();
-        CommandInvocation call =
-                CommandInvocation.parse(List.of(json(prefix)), Bytes.EMPTY, CommandInvocation.Caller.NOBODY);
-        reactor.execute(() -> daemon.commandTable().run(call, outcome::complete));
-        assertThat(await(outcome).result()).isZero();
+        MdsInfo daemon = client.map().daemons().values().iterator().next();
+        assertThat(client.tell(daemon, json(prefix), Bytes.EMPTY).result()).isZero();
     }
 
     private CephFsSubvolumeBackend newManager() {

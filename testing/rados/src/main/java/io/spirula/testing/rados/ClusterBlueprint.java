@@ -15,8 +15,9 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
+import io.spirula.host.setup.NewCluster;
+import io.spirula.host.setup.NewOsd;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import java.time.Instant;
@@ -56,13 +57,14 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
             SortedMap<String, String> options,
             RandomGenerator random,
             Instant now) {
-        Uuid fsid = Uuid.random(random);
-        Keyring keyring = Keyring.EMPTY
-                .withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now)
-                .withNewKey(ADMIN, EntityAuth.ADMIN_CAPS, random, now);
-        for (int osd = 0; osd < osds; osd++) {
-            keyring = keyring.withNewKey(osdName(osd), EntityAuth.OSD_CAPS, random, now);
-        }
+        List<EntityName> daemons =
+                IntStream.range(0, osds).mapToObj(NewOsd::name).toList();
+        return of(NewCluster.generate(daemons, random, now), osds, auth, monitors, options);
+    }
+
+    static ClusterBlueprint of(
+            NewCluster identity, int osds, String auth, List<EntityAddr> monitors, SortedMap<String, String> options) {
+        Uuid fsid = identity.fsid();
         StringBuilder conf = new StringBuilder("""
             [global]
             fsid = %1$s
@@ -86,7 +88,7 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
                         fsid, monHost(monitors), names(monitors), auth, Math.clamp(osds, 1, 3), osds > 2 ? 2 : 1));
         options.forEach(
                 (name, value) -> conf.append(name).append(" = ").append(value).append('\n'));
-        return new ClusterBlueprint(fsid, keyring, List.copyOf(monitors), conf.toString());
+        return new ClusterBlueprint(fsid, identity.keyring(), List.copyOf(monitors), conf.toString());
     }
 
     private static String monHost(List<EntityAddr> monitors) {
@@ -102,7 +104,7 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
     }
 
     public static EntityName osdName(int osd) {
-        return new EntityName(EntityType.OSD, Integer.toString(osd));
+        return NewOsd.name(osd);
     }
 
     /** Returns the configuration of one entity. */

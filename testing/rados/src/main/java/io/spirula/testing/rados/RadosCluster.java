@@ -1,16 +1,21 @@
 package io.spirula.testing.rados;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.auth.Keyring;
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
+import io.spirula.host.setup.NewCluster;
+import io.spirula.host.setup.NewOsd;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.librados.RadosInternals;
 import io.spirula.mon.daemon.MonMain;
+import io.spirula.mon.quorum.MonState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,20 +25,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Monitors and OSDs within this process, on free ports of 127.0.0.1 and two threads, with all data in memory. The
- * caller chooses the manager that the monitors host. Applications use {@code InProcessCluster}, which adds the real
- * manager and metadata servers, and documents the methods that it forwards to this class.
+ * A cluster within this process, on free ports of 127.0.0.1, with its data in memory or in a directory. The caller
+ * chooses the manager that the monitors host. Applications use {@code InProcessCluster}, which adds the real manager,
+ * and documents the methods that it forwards to this class.
  */
 public final class RadosCluster implements AutoCloseable {
     private static final int PORT_TRIES = 10;
@@ -41,22 +48,16 @@ public final class RadosCluster implements AutoCloseable {
     private static final long PAUSE_NANOS = 10_000_000;
 
     private final ClusterBlueprint blueprint;
-    private final ClusterReactor thread;
-    private final List<InProcessMonitor> monitors;
+    private final ClusterDaemons daemons;
     private final List<String> ignoredChecks;
-    private final List<InProcessOsd> osds = new ArrayList<>();
+    private final int osds;
     private @Nullable Rados probe;
-    private boolean closed;
 
-    private RadosCluster(
-            ClusterBlueprint blueprint,
-            ClusterReactor thread,
-            List<InProcessMonitor> monitors,
-            List<String> ignoredChecks) {
+    private RadosCluster(Builder wanted, ClusterStores stores, ClusterBlueprint blueprint) {
         this.blueprint = blueprint;
-        this.thread = thread;
-        this.monitors = monitors;
-        this.ignoredChecks = ignoredChecks;
+        daemons = new ClusterDaemons(blueprint, stores, wanted.manager);
+        ignoredChecks = List.copyOf(wanted.ignoredChecks);
+        osds = wanted.osds;
     }
 
     public static Builder builder(MonMain.ManagerProvider manager) {
@@ -70,7 +71,9 @@ public final class RadosCluster implements AutoCloseable {
         private final List<String> ignoredChecks = new ArrayList<>(List.of("POOL_APP_NOT_ENABLED", "OSD_NOT_PLACED"));
         private int monitors = 1;
         private int osds = 3;
+        private int mds;
         private String auth = "cephx";
+        private Supplier<ClusterStores> stores = MemoryStores::new;
 
         private Builder(MonMain.ManagerProvider manager) {
             this.manager = manager;
@@ -83,6 +86,17 @@ public final class RadosCluster implements AutoCloseable {
 
         public Builder osds(int count) {
             osds = count;
+            return this;
+        }
+
+        public Builder mds(int count) {
+            mds = count;
+            return this;
+        }
+
+        /** Keeps real stores in a directory, and resumes the cluster that is there. Needs RocksDB on the class path. */
+        public Builder directory(Path path) {
+            stores = () -> new DirectoryStores(path);
             return this;
         }
 
@@ -106,44 +120,49 @@ public final class RadosCluster implements AutoCloseable {
             return this;
         }
 
+        /** Starts the cluster, and returns once it is healthy. */
         public RadosCluster start() {
-            ClusterReactor thread = ClusterReactor.start();
+            return start(RadosCluster::awaitHealthy);
+        }
+
+        /** Starts the cluster, and returns once its daemons have joined it, whatever its health. */
+        public RadosCluster boot() {
+            return start(_ -> {});
+        }
+
+        private RadosCluster start(Consumer<RadosCluster> lastStep) {
+            RadosCluster cluster = startMonitors();
             try {
-                RadosCluster cluster = startMonitors(thread);
-                try {
-                    cluster.startOsds(osds);
-                    return cluster;
-                } catch (RuntimeException e) {
-                    cluster.close();
-                    throw e;
-                }
+                cluster.startOthers(mds);
+                lastStep.accept(cluster);
+                return cluster;
             } catch (RuntimeException e) {
-                thread.close();
+                cluster.close();
                 throw e;
             }
         }
 
         /** Starts the monitors. Retries with other ports if another process takes one before its monitor listens. */
-        private RadosCluster startMonitors(ClusterReactor thread) {
-            RandomGenerator random = new SecureRandom();
-            UncheckedIOException trouble = new UncheckedIOException(new IOException("no free port"));
-            for (int i = 0; i < PORT_TRIES; i++) {
-                Instant now = thread.reactor().clock().now();
-                ClusterBlueprint blueprint = ClusterBlueprint.of(osds, auth, addresses(), options, random, now);
-                List<InProcessMonitor> started = new ArrayList<>();
+        private RadosCluster startMonitors() {
+            List<EntityName> names = Stream.concat(
+                            IntStream.range(0, osds).mapToObj(NewOsd::name),
+                            IntStream.range(0, mds).mapToObj(ClusterDaemons::mds))
+                    .toList();
+            for (int tries = 1; ; tries++) {
+                ClusterStores place = stores.get();
+                NewCluster identity = place.identity(NewCluster.generate(names, new SecureRandom(), Instant.now()));
+                var cluster =
+                        new RadosCluster(this, place, ClusterBlueprint.of(identity, osds, auth, addresses(), options));
                 try {
-                    for (int rank = 0; rank < monitors; rank++) {
-                        InProcessMonitor monitor = new InProcessMonitor(rank, blueprint, thread, random, manager);
-                        thread.run(monitor::start);
-                        started.add(monitor);
+                    IntStream.range(0, monitors).forEach(cluster.daemons::startMonitor);
+                    return cluster;
+                } catch (RuntimeException e) {
+                    cluster.close();
+                    if (!(e instanceof UncheckedIOException) || tries == PORT_TRIES) {
+                        throw e;
                     }
-                    return new RadosCluster(blueprint, thread, List.copyOf(started), List.copyOf(ignoredChecks));
-                } catch (UncheckedIOException e) {
-                    trouble = e;
-                    thread.run(() -> started.forEach(InProcessMonitor::stop));
                 }
             }
-            throw trouble;
         }
 
         private List<EntityAddr> addresses() {
@@ -154,17 +173,23 @@ public final class RadosCluster implements AutoCloseable {
         }
     }
 
-    private void startOsds(int count) {
-        RandomGenerator random = new SecureRandom();
-        for (int i = 0; i < count; i++) {
-            int id = i;
-            osds.add(thread.call(() -> {
-                InProcessOsd osd = new InProcessOsd(id, blueprint, thread.reactor(), random);
-                osd.start();
-                return osd;
-            }));
-        }
-        awaitHealthy();
+    private void startOthers(int metadataServers) {
+        int before = RadosInternals.latestOsdMap(probe()).epoch();
+        IntStream.range(0, osds).forEach(daemons::startOsd);
+        awaitMap("every OSD has booted", map -> {
+            rethrowFailure();
+            return IntStream.range(0, osds)
+                    .allMatch(osd -> map.isUp(osd) && map.osd(osd).info().upFrom() > before);
+        });
+        IntStream.range(0, metadataServers).forEach(daemons::startMds);
+        await(
+                "every metadata server has joined",
+                () -> {
+                    rethrowFailure();
+                    return metadataServers == 0
+                            || ask("fs dump").findValues("gid").size() >= metadataServers;
+                },
+                () -> "");
     }
 
     // ---- access to the cluster
@@ -173,14 +198,14 @@ public final class RadosCluster implements AutoCloseable {
         return blueprint;
     }
 
-    /** Returns the cluster's thread, on which the caller may run further daemons. */
-    public ClusterReactor thread() {
-        return thread;
+    /** Returns the reactors on which the daemons use their stores. */
+    public List<NettyReactor> reactors() {
+        return daemons.reactors();
     }
 
-    /** Returns the number of metadata servers in the first monitor's map. */
-    public int metadataServers() {
-        return thread.call(monitors.getFirst()::metadataServers);
+    /** Throws the reason if a daemon has failed. Such a daemon restarts by itself. */
+    public void rethrowFailure() {
+        daemons.rethrowFailure();
     }
 
     public Rados connect() {
@@ -228,52 +253,52 @@ public final class RadosCluster implements AutoCloseable {
     // ---- changes to the cluster
 
     public int monitors() {
-        return monitors.size();
+        return blueprint.monitorAddrs().size();
     }
 
     public int leader() {
-        return thread.call(() -> IntStream.range(0, monitors.size())
-                .filter(rank -> monitors.get(rank).isLeader())
+        return IntStream.range(0, monitors())
+                .filter(rank -> daemons.stateOf(rank) == MonState.LEADER)
                 .findFirst()
-                .orElse(-1));
+                .orElse(-1);
     }
 
     public void stopMonitor(int rank) {
-        thread.run(monitors.get(rank)::stop);
+        daemons.stop(ClusterDaemons.monitor(Objects.checkIndex(rank, monitors()))::equals);
     }
 
     public void startMonitor(int rank) {
-        thread.run(monitors.get(rank)::start);
+        daemons.startMonitor(Objects.checkIndex(rank, monitors()));
         await(
-                "mon." + ClusterBlueprint.monitorName(rank) + " is in the quorum",
-                () -> thread.call(monitors.get(rank)::isInQuorum),
+                ClusterDaemons.monitor(rank) + " is in the quorum",
+                () -> daemons.stateOf(rank).isInQuorum(),
                 () -> "");
     }
 
     public void remakeMonitor(int rank) {
-        thread.run(monitors.get(rank)::remake);
+        daemons.eraseMonitor(Objects.checkIndex(rank, monitors()));
     }
 
     public int osds() {
-        return osds.size();
+        return osds;
     }
 
     public boolean isRunning(int osd) {
-        return thread.call(osds.get(osd)::isRunning);
+        return daemons.isRunning(NewOsd.name(Objects.checkIndex(osd, osds)));
     }
 
     public void stopOsd(int osd) {
-        thread.await(done -> osds.get(osd).stop(() -> done.accept(osd)));
+        daemons.stop(NewOsd.name(Objects.checkIndex(osd, osds))::equals);
         awaitMap("osd." + osd + " is down", map -> !map.isUp(osd));
     }
 
     public void startOsd(int osd) {
-        thread.run(osds.get(osd)::start);
+        daemons.startOsd(Objects.checkIndex(osd, osds));
         awaitMap("osd." + osd + " is up", map -> map.isUp(osd));
     }
 
     public void awaitHealthy() {
-        awaitMap("every OSD is up", map -> IntStream.range(0, osds.size()).allMatch(i -> map.isUp(i) && map.isIn(i)));
+        awaitMap("every OSD is up", map -> IntStream.range(0, osds).allMatch(i -> map.isUp(i) && map.isIn(i)));
         await(
                 "the cluster is healthy",
                 () -> failedHealthChecks().isEmpty(),
@@ -281,16 +306,21 @@ public final class RadosCluster implements AutoCloseable {
     }
 
     private List<String> failedHealthChecks() {
-        Bytes health = probe().monCommand("{\"prefix\":\"health\",\"format\":\"json\"}")
+        List<String> found = new ArrayList<>();
+        ask("health").path("checks").fieldNames().forEachRemaining(found::add);
+        found.removeAll(ignoredChecks);
+        return found;
+    }
+
+    private JsonNode ask(String prefix) {
+        String answer = probe().monCommand("{\"prefix\":\"" + prefix + "\",\"format\":\"json\"}")
                 .orThrow()
-                .output();
+                .output()
+                .utf8();
         try {
-            List<String> found = new ArrayList<>();
-            Jackson.mapper().readTree(health.utf8()).path("checks").fieldNames().forEachRemaining(found::add);
-            found.removeAll(ignoredChecks);
-            return found;
+            return Jackson.mapper().readTree(answer);
         } catch (IOException e) {
-            throw new IllegalStateException("the monitor's health is not valid JSON: " + health.utf8(), e);
+            throw new IllegalStateException("the answer to '" + prefix + "' is not valid JSON: " + answer, e);
         }
     }
 
@@ -326,18 +356,12 @@ public final class RadosCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
         if (probe != null) {
             probe.close();
         }
-        // Stopping OSDs wait for the monitors' acknowledgement, so the monitors are stopped last.
-        for (InProcessOsd osd : osds) {
-            thread.await(done -> osd.stop(() -> done.accept(osd)));
+        // A daemon that stops needs those of the later types.
+        for (EntityType type : List.of(EntityType.MDS, EntityType.OSD, EntityType.MON)) {
+            daemons.stop(name -> name.type() == type);
         }
-        thread.run(() -> monitors.forEach(InProcessMonitor::stop));
-        thread.close();
     }
 }

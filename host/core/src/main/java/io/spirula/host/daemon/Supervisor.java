@@ -1,0 +1,152 @@
+package io.spirula.host.daemon;
+
+import io.spirula.common.msgr.netty.NettyReactor;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one daemon running, and restarts it after each failure with a growing delay. The daemon's threads are in a
+ * thread group with its name, from which the log takes that name.
+ */
+public final class Supervisor {
+    private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+    private static final Duration USUAL_DELAY_MAX = Duration.ofSeconds(30);
+    private static final Duration STABLE_RUN = Duration.ofHours(1);
+    private static final int DOUBLINGS_MAX = 22;
+
+    private final Supplier<HostedDaemon> owners;
+    private final HostedDaemon.Main main;
+    private final Thread thread;
+    private final CountDownLatch stopRequest = new CountDownLatch(1);
+    private final AtomicInteger failures = new AtomicInteger();
+    private int failuresAfterJoining;
+    private volatile @Nullable HostedDaemon running;
+    private volatile @Nullable RuntimeException lastFailure;
+
+    private Supervisor(String name, Supplier<HostedDaemon> owners, HostedDaemon.Main main) {
+        this.owners = owners;
+        this.main = main;
+        thread = Thread.ofPlatform()
+                .group(new DaemonThreads(name))
+                .name(name)
+                .daemon()
+                .unstarted(this::run);
+    }
+
+    /** Starts a daemon in the background. */
+    static Supervisor start(String name, Supplier<HostedDaemon> owners, HostedDaemon.Main main) {
+        Supervisor supervisor = new Supervisor(name, owners, main);
+        supervisor.thread.start();
+        return supervisor;
+    }
+
+    /** Returns the name of the daemon to which the calling thread belongs, or else {@code server}. */
+    public static String currentDaemon() {
+        return Thread.currentThread().getThreadGroup() instanceof DaemonThreads group ? group.getName() : "server";
+    }
+
+    private static final class DaemonThreads extends ThreadGroup {
+        DaemonThreads(String name) {
+            super(name);
+        }
+
+        @Override
+        public void uncaughtException(Thread ended, Throwable error) {
+            LOG.warn("the thread {} has ended", ended.getName(), error);
+        }
+    }
+
+    private void run() {
+        try {
+            Duration delay = Duration.ZERO;
+            while (!stopRequest.await(delay.toSeconds(), TimeUnit.SECONDS)) {
+                delay = runOnce();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns the delay before the next run. */
+    private Duration runOnce() {
+        HostedDaemon daemon = owners.get();
+        running = daemon;
+        long began = System.nanoTime();
+        RuntimeException why = stopRequest.getCount() == 0 ? null : daemon.run(main);
+        running = null;
+        if (why == null) {
+            return Duration.ZERO;
+        }
+        lastFailure = why;
+        if (System.nanoTime() - began > STABLE_RUN.toNanos()) {
+            failures.set(0);
+            failuresAfterJoining = 0;
+        }
+        long seconds = doubled(failures.getAndIncrement(), USUAL_DELAY_MAX);
+        if (daemon.hasJoined()) { // Only then does a failure disturb the cluster.
+            seconds = Math.max(seconds, doubled(failuresAfterJoining++, daemon.longestDelay()));
+        }
+        LOG.error(
+                "stopped: {}{}",
+                why.getMessage(),
+                stopRequest.getCount() == 0 ? "" : "; next start in " + seconds + " s");
+        return Duration.ofSeconds(seconds);
+    }
+
+    private static long doubled(int times, Duration most) {
+        return Math.min(most.toSeconds(), 1L << Math.min(times, DOUBLINGS_MAX));
+    }
+
+    /** Returns the reactors of the daemon's present run. */
+    public List<NettyReactor> reactors() {
+        HostedDaemon daemon = running;
+        return daemon == null ? List.of() : daemon.reactors();
+    }
+
+    /** Returns the number of failures in a row. */
+    public int failures() {
+        return failures.get();
+    }
+
+    public @Nullable RuntimeException lastFailure() {
+        return lastFailure;
+    }
+
+    /** Returns whether the daemon has failed, and waits for its next start. */
+    public boolean isWaiting() {
+        return running == null && failures.get() > 0;
+    }
+
+    /** Returns whether the daemon's first start has neither succeeded nor failed yet. */
+    public boolean isStarting() {
+        HostedDaemon daemon = running;
+        return failures.get() == 0 && (daemon == null || !daemon.hasJoined());
+    }
+
+    /** Stops daemons at the same time. Returns false if one has not ended in time, as on a hanging disk. */
+    public static boolean stop(List<Supervisor> daemons, Duration timeout) throws InterruptedException {
+        for (Supervisor daemon : daemons) {
+            daemon.stopRequest.countDown();
+            HostedDaemon run = daemon.running;
+            if (run != null) {
+                run.requestStop();
+            }
+        }
+        long deadline = System.nanoTime() + timeout.toNanos();
+        boolean haveEnded = true;
+        for (Supervisor daemon : daemons) {
+            if (!daemon.thread.join(Duration.ofNanos(deadline - System.nanoTime()))) {
+                LOG.warn("{} has not stopped within {} s", daemon.thread.getName(), timeout.toSeconds());
+                haveEnded = false;
+            }
+        }
+        return haveEnded;
+    }
+}

@@ -1,0 +1,102 @@
+package io.spirula.host;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.EntityName;
+import io.spirula.host.plan.ClusterCommand;
+import io.spirula.host.plan.ClusterState;
+import io.spirula.host.setup.ClusterCommandClient;
+import io.spirula.librados.CommandResult;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosBuilder;
+import io.spirula.librados.RadosException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An encrypted session with the monitors. Its methods wait for the answer, and throw {@link RadosException}. */
+record ClusterAdmin(Rados rados) implements ClusterCommandClient, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterAdmin.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    static RadosBuilder client(EntityName name, String key, String monHost) {
+        return secure(Rados.builder().isolated().name(name.toString()).key(key).monHost(monHost));
+    }
+
+    /** Requires cephx and encryption, with which the monitors prove that they know the client's key. */
+    static RadosBuilder secure(RadosBuilder client) {
+        return client.option("auth_client_required", "cephx")
+                .option("ms_mon_client_mode", "secure")
+                .option("rados_mon_op_timeout", Long.toString(TIMEOUT.toSeconds()))
+                .connectTimeout(TIMEOUT);
+    }
+
+    ClusterState state() {
+        return await(ClusterState.read(rados.async()));
+    }
+
+    void run(ClusterCommand command) {
+        await(send(command)).orThrow();
+    }
+
+    @Override
+    public JsonNode run(String prefix, Map<String, Object> arguments) {
+        return ask(new ClusterCommand(prefix, arguments, Bytes.EMPTY));
+    }
+
+    JsonNode ask(ClusterCommand command) {
+        return ClusterState.parse(await(send(command)));
+    }
+
+    /** Runs a command that an operator would want to find in the log. */
+    void change(ClusterCommand command) {
+        LOG.info("ceph {}", command);
+        run(command);
+    }
+
+    /** Sends commands at the same time, so that the monitors can commit them together. */
+    void runTogether(List<ClusterCommand> commands) {
+        commands.stream()
+                .map(this::send)
+                .toList()
+                .forEach(answer -> await(answer).orThrow());
+    }
+
+    private CompletableFuture<CommandResult> send(ClusterCommand command) {
+        return rados.async().monCommand(command.json(), command.input());
+    }
+
+    /** Returns an entity's key in Base64. */
+    String key(EntityName name) {
+        return ask(ClusterCommand.of("auth get-key", "entity", name.toString()))
+                .path("key")
+                .asText();
+    }
+
+    /** Returns an entity's key in Base64, and creates the entity with these caps unless it exists. */
+    String key(EntityName name, Map<String, String> caps) {
+        try {
+            return key(name);
+        } catch (RadosException.NotFound e) {
+            return getOrCreateKey(name, caps);
+        }
+    }
+
+    /** Waits for a call of the client, each of which has a deadline. */
+    static <T> T await(CompletableFuture<T> call) {
+        try {
+            return call.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    @Override
+    public void close() {
+        rados.close();
+    }
+}

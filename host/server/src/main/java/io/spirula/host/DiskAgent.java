@@ -1,0 +1,322 @@
+package io.spirula.host;
+
+import io.spirula.common.auth.CryptoKey;
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.Keyring;
+import io.spirula.common.maps.mon.MonInfo;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.Uuid;
+import io.spirula.host.daemon.Supervisor;
+import io.spirula.host.disk.Devices;
+import io.spirula.host.disk.DiskContents;
+import io.spirula.host.disk.DiskDirectory;
+import io.spirula.host.disk.DiskLabel;
+import io.spirula.host.disk.DiskSet;
+import io.spirula.host.disk.Membership;
+import io.spirula.host.plan.ClusterState;
+import io.spirula.host.plan.KnownDisk;
+import io.spirula.host.plan.MonitorPlan;
+import io.spirula.host.plan.MonitorTurn;
+import io.spirula.host.setup.NewCluster;
+import io.spirula.host.setup.NewOsd;
+import io.spirula.librados.RadosException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after one directory, on a thread of its own: prepares a new disk, runs the disk's OSD and monitor, and stops
+ * them when the disk goes away. No other thread of a running server touches the directory, apart from those daemons'.
+ */
+final class DiskAgent {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskAgent.class);
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The failures in a row after which a monitor on a working disk gets a new store. */
+    private static final int MONITOR_FAILURES = 3;
+
+    private final DiskDirectory disk;
+    private final ClusterLink link;
+    private final HostDaemons daemons;
+    private final MonitorTurn turn = new MonitorTurn(System.nanoTime());
+
+    /** Whether an empty directory may become a further disk. That is decided once, so that no later event causes it. */
+    private boolean mayAdd;
+
+    /** The uuid of the disk whose daemons run, or null if the directory has none. */
+    private @Nullable Uuid attached;
+
+    private String monHostOfClients = "";
+    private volatile @Nullable Supervisor osd;
+    private volatile @Nullable Supervisor monitor;
+    private volatile String problem = "";
+    private volatile boolean hasLooked;
+    private volatile int id = -1;
+    private boolean isStopped;
+
+    DiskAgent(DiskDirectory disk, ClusterLink link, HostDaemons daemons, boolean mayAdd) {
+        this.disk = disk;
+        this.link = link;
+        this.daemons = daemons;
+        this.mayAdd = mayAdd;
+    }
+
+    void start(DiskSet disks) {
+        if (!disks.isEmpty(disk) && !disks.labels().containsKey(disk)) {
+            problem = "it has failed or hung at the start";
+            hasLooked = true;
+        }
+        Thread.ofPlatform().name("disk").daemon().start(() -> {
+            try {
+                disks.awaitIdle(disk);
+                for (long seen = 0; !isStopped(); seen = link.awaitNews(seen, PERIOD)) {
+                    problem = attempt();
+                    hasLooked = true;
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /** Returns what keeps the disk from serving, or an empty string. */
+    private String attempt() throws InterruptedException {
+        try {
+            DiskContents contents = disk.examine();
+            if (!(contents instanceof DiskContents.Labeled(DiskLabel same)
+                            && (attached == null || same.uuid().equals(attached)))
+                    && !detach()) {
+                return "the daemons of its former disk hang: restart the server";
+            }
+            return switch (contents) {
+                case DiskContents.Labeled(DiskLabel label) -> serve(label);
+                case DiskContents.Empty _ -> considerEmpty();
+                case DiskContents.Foreign(String file) -> "it has other files, such as '" + file + "'";
+                case DiskContents.Unusable(String reason) -> reason;
+            };
+        } catch (RadosException.TimedOut e) {
+            return problem; // The server reports that the monitors do not answer.
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot use {}", disk, e);
+            return DiskSet.describe(e);
+        }
+    }
+
+    private boolean detach() throws IOException, InterruptedException {
+        if (!Supervisor.stop(Stream.concat(osd(), monitor()).toList(), STOP_TIMEOUT)) {
+            return false;
+        }
+        osd = null;
+        monitor = null;
+        attached = null;
+        id = -1;
+        monHostOfClients = "";
+        link.release(disk);
+        disk.unlock();
+        return true;
+    }
+
+    private String considerEmpty() throws IOException, InterruptedException {
+        ClusterLink.Snapshot cluster = link.latest();
+        if (cluster == null) {
+            return mayAdd ? "" : "it is empty";
+        }
+        List<KnownDisk> missing = link.missing(cluster.state());
+        mayAdd &= missing.isEmpty();
+        OptionalInt number = mayAdd ? OptionalInt.of(-1) : ReplacementRequest.accept(disk, link, cluster.admin());
+        if (number.isEmpty()) {
+            return missing.isEmpty()
+                    ? "it is empty, and becomes a further disk at the next start"
+                    : "it is empty while a disk is missing: mount that disk, or run 'spirula replace-disk " + disk
+                            + "' if this is its replacement";
+        }
+        disk.claim(new DiskLabel(
+                link.membership(), Uuid.random(new SecureRandom()), number.getAsInt(), DiskLabel.Stage.NEW, 0));
+        link.wake();
+        return "";
+    }
+
+    private String serve(DiskLabel found) throws IOException, InterruptedException {
+        mayAdd = false;
+        Membership machine = link.membership();
+        if (!found.membership().fsid().equals(machine.fsid()) || machine.excludes(found.membership())) {
+            return "it belongs to another cluster, or 'spirula recover' has given it up";
+        }
+        DiskLabel label = found.with(machine);
+        ClusterLink.Snapshot cluster = link.latest();
+        if (cluster != null
+                && wasRemoved(label, cluster.state())
+                && wasRemoved(label, cluster.admin().state())) {
+            detach();
+            return "it was osd." + label.osd() + ", which has been replaced or removed: empty it to use it again";
+        }
+        if (label.osd() >= 0 && !link.claim(label.osd(), disk)) {
+            return "another directory has osd." + label.osd();
+        }
+        attached = label.uuid();
+        if (osd().anyMatch(Supervisor::isWaiting)) {
+            disk.unlock();
+        } else {
+            disk.lock();
+        }
+        if (monitor == null && disk.hasMonitor()) {
+            startMonitor(label);
+        }
+        if (cluster == null) {
+            return "";
+        }
+        if (label.stage() != DiskLabel.Stage.READY) {
+            label = createOsd(label, cluster.admin());
+        }
+        if (osd == null) {
+            register(label, cluster);
+            startOsd(label);
+        }
+        followMonitorPlan(label, cluster);
+        return osd().filter(Supervisor::isWaiting)
+                .flatMap(failed -> Stream.ofNullable(failed.lastFailure()))
+                .map(DiskSet::describe)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static boolean wasRemoved(DiskLabel label, ClusterState state) {
+        return label.stage() == DiskLabel.Stage.READY && !state.hasOsd(label.osd(), label.uuid());
+    }
+
+    private DiskLabel createOsd(DiskLabel label, ClusterAdmin admin) throws IOException, InterruptedException {
+        NewOsd created = NewOsd.register(admin, label.uuid().toString(), label.osd());
+        DiskLabel ready = label.with(created.id(), DiskLabel.Stage.READY);
+        link.claim(ready.osd(), disk);
+        daemons.createOsd(disk, ready, created);
+        disk.write(ready);
+        return ready;
+    }
+
+    private void register(DiskLabel label, ClusterLink.Snapshot cluster) throws IOException {
+        var known = new KnownDisk(
+                label.osd(), label.uuid(), label.membership().host(), Devices.under(disk.path()), disk.toString());
+        if (!cluster.state().disks().contains(known)) {
+            cluster.admin().run(known.register());
+        }
+    }
+
+    private void followMonitorPlan(DiskLabel label, ClusterLink.Snapshot cluster)
+            throws IOException, InterruptedException {
+        ClusterState state = cluster.state();
+        String name = label.monitor();
+        turn.next(state, name, System.nanoTime()).ifPresent(cluster.admin()::change);
+        Supervisor running = monitor;
+        boolean isMember = state.monitors().containsKey(name);
+        boolean isBroken = running == null || running.isWaiting() && running.failures() >= MONITOR_FAILURES;
+        if (isMember
+                && isBroken
+                && !state.quorum().contains(name)
+                && state.map().isUp(label.osd())) {
+            cluster.admin().change(MonitorPlan.remove(name)); // A new store must not vote under the old one's name.
+        } else if (!isMember
+                && running != null
+                && running.isWaiting()
+                && Supervisor.stop(List.of(running), STOP_TIMEOUT)) {
+            monitor = null;
+            if (!cluster.admin().state().monitors().containsKey(name)) {
+                disk.deleteMonitor();
+            }
+        } else if (running == null
+                && MonitorPlan.of(state)
+                        .addition()
+                        .filter(chosen -> chosen.uuid().equals(label.uuid()))
+                        .isPresent()) {
+            addMonitor(label, cluster);
+        } else if (!monHostOfClients.equals(label.membership().monHost())) {
+            disk.write(label);
+            disk.writeClientFiles(
+                    label.membership(),
+                    Keyring.of(NewCluster.ADMIN, CryptoKey.parse(cluster.admin().key(NewCluster.ADMIN))));
+            monHostOfClients = label.membership().monHost();
+            id = label.osd();
+        }
+    }
+
+    private void addMonitor(DiskLabel label, ClusterLink.Snapshot cluster) throws IOException {
+        Map<String, EntityAddr> others = cluster.state().monitors();
+        DiskLabel placed = IntStream.range(0, Membership.MONITOR_PORTS)
+                .mapToObj(label::withMonitorSlot)
+                .filter(one -> !others.containsValue(one.monitorAddress()))
+                .filter(one -> HostNetwork.whyTaken(
+                                InetAddress.ofLiteral(one.membership().address()),
+                                one.monitorAddress().port())
+                        .isEmpty())
+                .findFirst()
+                .orElseThrow(() -> new IOException("no port is free for its monitor"));
+        LOG.info("adding mon.{} on {}", label.monitor(), disk);
+        disk.write(placed);
+        List<MonInfo> members = others.entrySet().stream()
+                .map(other -> MonInfo.of(other.getKey(), EntityAddrs.of(other.getValue())))
+                .toList();
+        var key = new EntityAuth(CryptoKey.parse(cluster.admin().key(NewCluster.MONITORS)), EntityAuth.MON_CAPS);
+        disk.createMonitor(
+                MonMap.of(label.membership().fsid(), 0, Instant.now(), members),
+                Keyring.EMPTY.with(NewCluster.MONITORS, key));
+        startMonitor(placed);
+    }
+
+    private synchronized void startMonitor(DiskLabel label) {
+        monitor = isStopped ? null : daemons.startMonitor(disk, label);
+    }
+
+    private synchronized void startOsd(DiskLabel label) {
+        osd = isStopped ? null : daemons.startOsd(disk, label);
+    }
+
+    /** Starts no further daemon. The caller stops those that run. */
+    synchronized void stop() {
+        isStopped = true;
+    }
+
+    private synchronized boolean isStopped() {
+        return isStopped;
+    }
+
+    Stream<Supervisor> osd() {
+        return Stream.ofNullable(osd);
+    }
+
+    Stream<Supervisor> monitor() {
+        return Stream.ofNullable(monitor);
+    }
+
+    /** Returns whether the disk may have a monitor that does not listen yet. */
+    boolean isStartingMonitor() {
+        return !hasLooked || monitor().anyMatch(Supervisor::isStarting);
+    }
+
+    /** Returns whether the disk's OSD is up, or will not be without help. */
+    boolean isSettled(ClusterState state) {
+        return !problem.isEmpty() || id >= 0 && state.map().isUp(id) && osd().noneMatch(Supervisor::isStarting);
+    }
+
+    /** Returns the ceph.conf on the disk if the disk works. */
+    Optional<Path> conf() {
+        return problem.isEmpty() && id >= 0 ? Optional.of(disk.conf()) : Optional.empty();
+    }
+
+    Optional<String> warning() {
+        return Optional.of(problem).filter(text -> !text.isEmpty()).map(text -> disk + " cannot be used: " + text);
+    }
+}

@@ -1,0 +1,125 @@
+package io.spirula.host;
+
+import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.config.Config;
+import io.spirula.common.store.DirectoryTreeDeleter;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.host.daemon.DaemonHost;
+import io.spirula.host.daemon.HostMemory;
+import io.spirula.host.daemon.Supervisor;
+import io.spirula.host.disk.DiskDirectory;
+import io.spirula.host.disk.DiskLabel;
+import io.spirula.host.disk.Membership;
+import io.spirula.host.setup.NewOsd;
+import io.spirula.mds.daemon.MdsMain;
+import io.spirula.mgr.daemon.MgrDaemon;
+import io.spirula.mon.daemon.MonMain;
+import io.spirula.osd.daemon.OsdMain;
+import io.spirula.rgw.daemon.FrontendEndpoint;
+import io.spirula.rgw.daemon.RgwMain;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Configures and starts the ordinary daemons within this process.
+ *
+ * @param membership asked at each start of a daemon, because the monitors change
+ */
+record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership> membership, DaemonLogControl log) {
+    /** The crash reports of the daemons without a disk. Nobody can create the directory in advance. */
+    private static final Path CRASHES =
+            Path.of(System.getProperty("java.io.tmpdir"), "spirula-crash-" + UUID.randomUUID());
+
+    private DaemonHost host() {
+        return new DaemonHost(membership.get().host(), memory::bytesOf);
+    }
+
+    private Config config(EntityName name, Map<String, String> own) {
+        Membership machine = membership.get();
+        String address = machine.address().contains(":") ? "[" + machine.address() + "]" : machine.address();
+        return Config.of(name, options.conf())
+                .withDefaults(Map.of("admin_socket", "", "host", machine.host()))
+                .with(Map.of("fsid", machine.fsid().toString(), "mon_host", machine.monHost(), "public_addr", address))
+                .with(own);
+    }
+
+    Supervisor startMonitor(DiskDirectory disk, DiskLabel label) {
+        EntityName name = new EntityName(EntityType.MON, label.monitor());
+        FrontendEndpoint endpoint = options.mainEndpoint();
+        InetAddress bound = endpoint.address().getAddress();
+        Map<String, String> own = Map.of(
+                "mon_data",
+                disk.monitor().toString(),
+                "osd_crush_chooseleaf_type",
+                "0",
+                "public_addr",
+                "v2:" + label.monitorAddress().hostPort(),
+                "mgr/dashboard/server_addr",
+                bound.isAnyLocalAddress() ? "::" : bound.getHostAddress(),
+                "mgr/dashboard/server_port",
+                Integer.toString(options.portOfConsole()),
+                "mgr/dashboard/ssl_server_port",
+                Integer.toString(options.portOfConsole()),
+                "mgr/dashboard/ssl",
+                Boolean.toString(endpoint.certificates() != null));
+        return host().start(name, owner -> MonMain.host(owner, config(name, own), log, MgrDaemon::factory, _ -> {}));
+    }
+
+    private Config osdConfig(DiskDirectory disk, DiskLabel label) {
+        return config(
+                NewOsd.name(label.osd()),
+                Map.of(
+                        "osd_data",
+                        disk.osd().toString(),
+                        "osd_uuid",
+                        label.uuid().toString(),
+                        "keyring",
+                        disk.osd().resolve("keyring").toString()));
+    }
+
+    /** Creates the directory of an OSD that has never run, in place of an incomplete one. */
+    void createOsd(DiskDirectory disk, DiskLabel label, NewOsd osd) throws IOException, InterruptedException {
+        DirectoryTreeDeleter.delete(disk.osd());
+        Files.createDirectory(
+                disk.osd(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        DiskDirectory.write(disk.osd().resolve("keyring"), osd.keyring());
+        host().createOsd(osdConfig(disk, label));
+    }
+
+    Supervisor startOsd(DiskDirectory disk, DiskLabel label) {
+        return host().start(NewOsd.name(label.osd()), owner -> OsdMain.host(owner, osdConfig(disk, label), log));
+    }
+
+    /** Starts the gateway. If all endpoints have TLS, the console gets one on loopback, which needs no host name. */
+    Supervisor startGateway(ClusterAdmin admin, Consumer<RgwMain.Started> started) {
+        EntityName name = EntityName.client("rgw." + membership.get().host());
+        boolean hasPlain = options.endpoints().stream().anyMatch(endpoint -> endpoint.certificates() == null);
+        String frontends = options.frontends() + (hasPlain ? "" : " endpoint=127.0.0.1:0");
+        return host().startClient(name, RgwMain.USER_ERRORS, owner -> {
+            Config config =
+                    withoutDisk(name, admin.key(name, EntityAuth.RGW_CAPS)).with(Map.of("rgw_frontends", frontends));
+            RgwMain.host(owner, config, membership.get().isFounder(), options.rootKey(), log, started);
+        });
+    }
+
+    Supervisor startMds(ClusterAdmin admin) {
+        EntityName name =
+                new EntityName(EntityType.MDS, "on-" + membership.get().host());
+        return host().start(
+                        name,
+                        owner -> MdsMain.host(owner, withoutDisk(name, admin.key(name, EntityAuth.MDS_CAPS)), log));
+    }
+
+    private Config withoutDisk(EntityName name, String key) {
+        return config(name, Map.of("key", key)).withDefaults(Map.of("crash_dir", CRASHES.toString()));
+    }
+}

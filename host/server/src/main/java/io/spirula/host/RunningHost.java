@@ -1,0 +1,166 @@
+package io.spirula.host;
+
+import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.daemon.DaemonOwner;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.host.daemon.HostMemory;
+import io.spirula.host.daemon.Supervisor;
+import io.spirula.host.disk.DiskSet;
+import io.spirula.host.disk.Membership;
+import io.spirula.host.plan.ClusterCommand;
+import io.spirula.host.plan.ClusterState;
+import io.spirula.host.plan.KnownDisk;
+import io.spirula.librados.RadosException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The daemons of this machine from their start to their stop, and the session through which it sees the cluster. */
+final class RunningHost {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningHost.class);
+    private static final Duration POLL = Duration.ofMillis(10);
+    private static final Duration MONITOR_START = Duration.ofSeconds(5);
+
+    /** The time for each of the three steps of a stop. The process ends after ten seconds in any case. */
+    private static final Duration STOP_STEP = Duration.ofSeconds(3);
+
+    final ClusterLink link;
+    final HostDaemons daemons;
+    final List<DiskAgent> agents;
+    private final DaemonOwner process;
+    private final DiskSet disks;
+    private final List<Supervisor> withoutDisk = new ArrayList<>();
+    private @Nullable ClusterAdmin admin;
+    private boolean hasSeenCluster;
+
+    /**
+     * Starts the daemons of prepared disks.
+     *
+     * @param addsDisks whether empty directories may become further disks
+     */
+    RunningHost(
+            DaemonOwner process,
+            ServerOptions options,
+            DiskSet disks,
+            Membership membership,
+            boolean addsDisks,
+            DaemonLogControl log) {
+        this.process = process;
+        this.disks = disks;
+        link = new ClusterLink(membership);
+        daemons = new HostDaemons(
+                options, new HostMemory(process.heapBytes(), disks.all().size()), link::membership, log);
+        agents = disks.all().stream()
+                .map(disk -> new DiskAgent(disk, link, daemons, addsDisks && disks.isEmpty(disk)))
+                .toList();
+        agents.forEach(agent -> agent.start(disks));
+    }
+
+    /** Adds a daemon that has no disk, and stops before all others. */
+    void add(Supervisor daemon) {
+        withoutDisk.add(daemon);
+    }
+
+    /** Waits, and returns false if the process is to end. */
+    boolean pause(Duration time) throws InterruptedException {
+        return process.await(new CompletableFuture<>().completeOnTimeout(time, time.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /**
+     * Reads the cluster's state, and passes it on to the disks. Returns nothing if the monitors do not answer in time,
+     * or the process is to end.
+     */
+    Optional<ClusterLink.Snapshot> refresh() throws InterruptedException {
+        try {
+            ClusterAdmin session = admin != null ? admin : connect().orElse(null);
+            if (session == null) {
+                return Optional.empty();
+            }
+            admin = session;
+            if (!hasSeenCluster) {
+                markFormerOsdsDown(session);
+                hasSeenCluster = true;
+            }
+            Optional<ClusterLink.Snapshot> snapshot = await(
+                            ClusterState.read(session.rados().async()))
+                    .map(state -> new ClusterLink.Snapshot(session, state));
+            link.publish(snapshot.orElse(null));
+            return snapshot;
+        } catch (RadosException e) {
+            link.publish(null);
+            LOG.warn(
+                    "waiting for more than half of the monitors ({}); if their disks are lost, stop this server and run 'spirula recover'",
+                    e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<ClusterAdmin> connect() throws InterruptedException {
+        // A client that finds no monitor would wait for seconds before its next attempt.
+        long polls = MONITOR_START.dividedBy(POLL);
+        while (polls > 0 && agents.stream().anyMatch(DiskAgent::isStartingMonitor) && pause(POLL)) {
+            polls--;
+        }
+        Membership machine = link.membership();
+        return await(ClusterAdmin.client(Membership.CLIENT, machine.key(), machine.monHost())
+                        .connectAsync())
+                .map(ClusterAdmin::new);
+    }
+
+    private <T> Optional<T> await(CompletableFuture<T> call) throws InterruptedException {
+        return process.await(call) ? Optional.of(ClusterAdmin.await(call)) : Optional.empty();
+    }
+
+    /** Spares the PGs the wait for the OSDs of a process that was killed. This one has started none yet. */
+    private void markFormerOsdsDown(ClusterAdmin session) {
+        ClusterState state = session.state();
+        List<String> former = new ArrayList<>();
+        for (KnownDisk disk : state.disks()) {
+            if (disk.host().equals(link.membership().host()) && state.map().isUp(disk.osd())) {
+                EntityAddr address = state.map().osd(disk.osd()).client().front();
+                boolean isHere = HostNetwork.isOwn(address.host());
+                boolean answers = HostNetwork.answers(address);
+                if (answers && !isHere) {
+                    throw new ConfigException("these disks belong to the host " + disk.host() + ", which runs at "
+                            + address.host() + ": put them into that machine, or stop its server");
+                }
+                if (isHere && !answers) {
+                    former.add(Integer.toString(disk.osd()));
+                }
+            }
+        }
+        if (!former.isEmpty()) {
+            session.run(ClusterCommand.of("osd down", "ids", former, "definitely_dead", true));
+        }
+    }
+
+    /** Stops all daemons, each before those that it needs. */
+    void stop() throws InterruptedException {
+        agents.forEach(DiskAgent::stop);
+        link.publish(null);
+        Supervisor.stop(withoutDisk, STOP_STEP);
+        Supervisor.stop(agents.stream().flatMap(DiskAgent::osd).toList(), STOP_STEP);
+        if (admin != null) {
+            admin.close();
+        }
+        Supervisor.stop(agents.stream().flatMap(DiskAgent::monitor).toList(), STOP_STEP);
+    }
+
+    /** Lets a new start within this process take the disks and the ports. */
+    void release() throws InterruptedException {
+        Stream<Supervisor> onDisks = agents.stream().flatMap(agent -> Stream.concat(agent.osd(), agent.monitor()));
+        Supervisor.stop(Stream.concat(withoutDisk.stream(), onDisks).toList(), Duration.ofMinutes(2));
+        disks.onEach(disks.all(), disk -> {
+            disk.unlock();
+            return true;
+        });
+    }
+}

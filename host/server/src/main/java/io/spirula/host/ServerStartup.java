@@ -1,0 +1,278 @@
+package io.spirula.host;
+
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.Keyring;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.HostName;
+import io.spirula.common.config.MonHostParser;
+import io.spirula.common.maps.mon.MonInfo;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.Uuid;
+import io.spirula.host.disk.DiskContents;
+import io.spirula.host.disk.DiskDirectory;
+import io.spirula.host.disk.DiskLabel;
+import io.spirula.host.disk.DiskSet;
+import io.spirula.host.disk.MachineNotes;
+import io.spirula.host.disk.Membership;
+import io.spirula.host.plan.ClusterState;
+import io.spirula.host.plan.KnownDisk;
+import io.spirula.host.plan.Layout;
+import io.spirula.host.plan.MonitorPlan;
+import io.spirula.host.plan.PoolPlan;
+import io.spirula.host.setup.NewCluster;
+import io.spirula.rgw.daemon.FrontendEndpoint;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Prepares the disks before any daemon runs: creates a cluster, joins one, or resumes the disks' own. A start that is
+ * interrupted at any point can be repeated.
+ */
+record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /**
+     * Returns this machine's membership, with which all working disks are labeled or can be.
+     *
+     * @param mayCreate whether empty disks may create or join a cluster
+     * @throws ConfigException if the server must not start
+     */
+    Membership prepare(boolean mayCreate) throws IOException, InterruptedException {
+        lock(disks);
+        FrontendEndpoint main = options.mainEndpoint();
+        for (FrontendEndpoint endpoint : options.endpoints()) {
+            if (endpoint.address().isUnresolved() || endpoint.address().getPort() == 0) {
+                throw new ConfigException("cannot listen on " + endpoint.address()
+                        + ": give an address of this machine and a fixed port");
+            }
+            if (options.hasGateway()) {
+                HostNetwork.requireFree(
+                        endpoint.address().getAddress(), endpoint.address().getPort(), "--port");
+            }
+            endpoint.readCertificate();
+        }
+        HostNetwork.requireFree(main.address().getAddress(), options.portOfConsole(), "--console-port");
+        Optional<Membership> known = disks.membership();
+        MachineNotes notes = MachineNotes.ofUser();
+        known.ifPresent(notes::requireNotLeftBehind);
+        Membership membership = known.isPresent() ? resume(known.get()) : begin(mayCreate, notes);
+        for (DiskDirectory disk : disks.labels().keySet()) {
+            notes.noteMount(disk);
+        }
+        return membership;
+    }
+
+    private Membership begin(boolean mayCreate, MachineNotes notes) throws IOException, InterruptedException {
+        requireAllDisks();
+        if (!mayCreate) {
+            throw new ConfigException("no directory has a cluster: are the disks mounted?");
+        }
+        for (DiskDirectory disk : disks.all()) {
+            notes.requireMounted(disk);
+        }
+        JoinToken token = options.token();
+        return token == null ? create() : join(token);
+    }
+
+    static void lock(DiskSet disks) throws InterruptedException {
+        disks.onEach(disks.labels().keySet(), disk -> {
+            disk.lock();
+            return true;
+        });
+    }
+
+    private void requireAllDisks() {
+        if (!disks.problems().isEmpty()) {
+            throw new ConfigException(disks.problems().getFirst());
+        }
+    }
+
+    private Membership create() throws IOException, InterruptedException {
+        List<DiskDirectory> all = disks.all();
+        Layout layout = Objects.requireNonNullElse(options.layout(), Layout.forDisks(all.size()));
+        if (layout.isErasure() && layout.k() + layout.m() > all.size()) {
+            throw new ConfigException("the layout " + layout + " needs " + (layout.k() + layout.m()) + " disks");
+        }
+        Instant now = Instant.now();
+        String address = HostNetwork.choose(options.address(), null, null);
+        int port = options.portOfNewMonitors();
+        List<Uuid> uuids =
+                Stream.generate(() -> Uuid.random(RANDOM)).limit(all.size()).toList();
+        List<MonInfo> monitors = new ArrayList<>();
+        for (int slot = 0; slot < Math.min(all.size(), MonitorPlan.MOST); slot++) {
+            HostNetwork.requireFree(InetAddress.ofLiteral(address), port + slot, "--mon-port");
+            monitors.add(MonInfo.of(
+                    KnownDisk.monitorName(uuids.get(slot)), EntityAddrs.of(EntityAddr.msgr2(address, port + slot, 0))));
+        }
+        NewCluster cluster = NewCluster.generate(List.of(), RANDOM, now);
+        MonMap map = MonMap.of(cluster.fsid(), 0, now, monitors);
+        Keyring keys = cluster.keyring().withNewKey(Membership.CLIENT, EntityAuth.ADMIN_CAPS, RANDOM, now);
+        String key = Objects.requireNonNull(keys.key(Membership.CLIENT)).toBase64();
+        var membership =
+                new Membership(map.fsid(), hostName(), address, port, key, monHost(map), layout.toString(), List.of());
+        disks.update(all, disk -> {
+            int osd = all.indexOf(disk);
+            DiskLabel label = claim(
+                    disk,
+                    new DiskLabel(
+                            membership,
+                            uuids.get(osd),
+                            osd,
+                            DiskLabel.Stage.FOUNDING,
+                            osd < monitors.size() ? osd : 0));
+            if (osd < monitors.size()) {
+                disk.createMonitor(map, keys);
+            }
+            return label;
+        });
+        requireAllDisks();
+        relabel(disks, membership);
+        out.println("Created the new cluster " + map.fsid() + ".");
+        return membership;
+    }
+
+    /** Labels a disk that is empty, or has the remains of an interrupted creation. */
+    private static DiskLabel claim(DiskDirectory disk, DiskLabel label) throws IOException {
+        Files.createDirectories(disk.path());
+        disk.lock();
+        if (disk.examine() instanceof DiskContents.Labeled(DiskLabel other)
+                && other.stage() != DiskLabel.Stage.FOUNDING) {
+            throw new ConfigException("another process has just taken " + disk);
+        }
+        disk.deleteMonitor();
+        disk.claim(label);
+        return label;
+    }
+
+    private static String hostName() {
+        return HostName.brief().replaceAll("[^A-Za-z0-9_-]", "_").replaceFirst("^(default)?$", "host");
+    }
+
+    private Membership join(JoinToken token) throws IOException, InterruptedException {
+        String address = HostNetwork.choose(
+                options.address(),
+                null,
+                MonHostParser.parse(token.monHost()).getFirst().front());
+        HostNetwork.requireFree(InetAddress.ofLiteral(address), options.portOfNewMonitors(), "--mon-port");
+        String key = token.redeem();
+        ClusterState state;
+        try (var admin = new ClusterAdmin(
+                ClusterAdmin.client(Membership.CLIENT, key, token.monHost()).connect())) {
+            state = admin.state();
+        }
+        requireLayout(options, state);
+        if (disks.all().size() < 2 && PoolPlan.needsPairOfDisks(state)) {
+            throw new ConfigException("this cluster puts two shards on each machine, so a further one needs two disks");
+        }
+        boolean isTaken = state.map().crushMap().itemId(hostName()) != null;
+        String host = hostName() + (isTaken ? "-" + HexFormat.of().toHexDigits(RANDOM.nextLong(), 6) : "");
+        var membership = new Membership(
+                state.map().fsid(), host, address, options.portOfNewMonitors(), key, state.monHost(), "", List.of());
+        disks.update(
+                disks.all(),
+                disk -> claim(disk, new DiskLabel(membership, Uuid.random(RANDOM), -1, DiskLabel.Stage.NEW, 0)));
+        requireAllDisks();
+        out.println("Joined the cluster " + membership.fsid() + " as the host " + host + ".");
+        return membership;
+    }
+
+    /** Refuses a {@code --layout} that would have no effect. */
+    static void requireLayout(ServerOptions options, ClusterState state) {
+        Optional<Layout> actual = PoolPlan.layout(state);
+        if (options.layout() != null && !actual.equals(Optional.of(options.layout()))) {
+            throw new ConfigException("--layout applies to a new cluster, and this one has "
+                    + actual.map(Layout::toString).orElse("its own pools"));
+        }
+    }
+
+    private Membership resume(Membership last) throws IOException, InterruptedException {
+        JoinToken token = options.token();
+        if (token != null && !token.fsid().equals(last.fsid())) {
+            throw new ConfigException("the disks belong to the cluster " + last.fsid() + ", and the token to "
+                    + token.fsid() + ": clusters cannot be merged");
+        }
+        relabel(disks, last);
+        LocalMonitors monitors = LocalMonitors.read(disks);
+        Optional<MonMap> stored = monitors.newestMap();
+        List<EntityAddrs> known = stored.map(
+                        map -> map.members().stream().map(MonInfo::addrs).toList())
+                .orElseGet(() -> MonHostParser.parse(last.monHost()));
+        Optional<EntityAddr> peer = HostNetwork.peer(last, known);
+        int present = stored.map(map -> monitors.membersOf(map).size()).orElse(0);
+        boolean hasMajority = present > known.size() / 2;
+        if (!hasMajority && peer.isEmpty()) {
+            throw new ConfigException("only " + present + " of the " + known.size()
+                    + " disks with a monitor are here, and more than half are needed: mount the others, or run 'spirula recover' with the same directories if they are lost"
+                    + disks.problems().stream().map(problem -> "; " + problem).collect(Collectors.joining()));
+        }
+        Membership now = last.at(
+                HostNetwork.choose(options.address(), last.address(), peer.orElse(null)),
+                Objects.requireNonNullElse(options.monitorPort(), last.monitorPort()));
+        if (stored.isPresent()) {
+            Map<String, DiskLabel> members = monitors.membersOf(stored.get());
+            // With fewer than half here, the other machines replace the monitors that cannot listen at their addresses.
+            boolean isCurrent = 2 * present >= known.size();
+            MonMap moved = isCurrent ? moved(stored.get(), members, last, now) : stored.get();
+            for (DiskLabel label : members.values()) {
+                HostNetwork.requireFree(
+                        InetAddress.ofLiteral(now.address()), now.monitorPort() + label.monitorSlot(), "--mon-port");
+            }
+            monitors.adopt(moved.monitors().equals(stored.get().monitors()) ? moved : monitors.asNext(moved));
+            now = isCurrent ? now.withMonHost(monHost(moved)) : now;
+        }
+        if (token != null && Instant.now().isBefore(token.expiry()) && !hasMajority) { // The monitors may have moved.
+            now = now.withMonHost(Stream.of((now.monHost() + "," + token.monHost()).split(","))
+                    .distinct()
+                    .collect(Collectors.joining(",")));
+        }
+        relabel(disks, now);
+        return now;
+    }
+
+    /** Returns the map with this machine's present address and ports, also for its monitors whose disks are absent. */
+    private static MonMap moved(MonMap map, Map<String, DiskLabel> present, Membership last, Membership now) {
+        List<MonInfo> all = new ArrayList<>();
+        for (MonInfo monitor : map.members()) {
+            EntityAddr old = monitor.addrs().front();
+            DiskLabel label = present.get(monitor.name());
+            int slot = label == null ? old.port() - last.monitorPort() : label.monitorSlot();
+            all.add(
+                    label != null || last.isHere(old)
+                            ? monitor.withAddrs(
+                                    EntityAddrs.of(EntityAddr.msgr2(now.address(), now.monitorPort() + slot, 0)))
+                            : monitor);
+        }
+        return map.withMembers(all);
+    }
+
+    static String monHost(MonMap map) {
+        return ClusterState.monHost(
+                map.members().stream().map(monitor -> monitor.addrs().front()).toList());
+    }
+
+    /** Gives all working disks the same membership. */
+    static void relabel(DiskSet disks, Membership membership) throws InterruptedException {
+        Map<DiskDirectory, DiskLabel> labels = disks.labels();
+        disks.update(labels.keySet(), disk -> {
+            DiskLabel label = Objects.requireNonNull(labels.get(disk)).with(membership);
+            DiskLabel founded =
+                    label.stage() == DiskLabel.Stage.FOUNDING ? label.with(label.osd(), DiskLabel.Stage.NEW) : label;
+            disk.write(founded);
+            return founded;
+        });
+    }
+}

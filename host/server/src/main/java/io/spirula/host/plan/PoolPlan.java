@@ -1,0 +1,263 @@
+package io.spirula.host.plan;
+
+import static io.spirula.host.plan.ClusterCommand.putRecord;
+import static io.spirula.host.plan.ClusterCommand.removeRecord;
+import static io.spirula.host.plan.ClusterCommand.setOption;
+import static io.spirula.host.plan.ClusterCommand.setPool;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
+import io.spirula.crush.CrushMap;
+import io.spirula.rgw.store.rados.GatewayPools;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Creates the pools of a new cluster, and adds redundancy to all pools as disks and hosts are added. Never lowers a
+ * pool's size, {@code min_size} or failure domain. All commands can be repeated.
+ */
+public final class PoolPlan {
+    /** The pool for RBD images, under the name that {@code rbd} uses by default. */
+    public static final String RBD = "rbd";
+
+    /** The records with the {@code min_size} that a pool gets as soon as all its PGs have that many members. */
+    static final String MIN_SIZE = "min-size/";
+
+    /** The records of the OSDs that are out only until they, or their replacements, are up again. */
+    static final String OUT = "out/";
+
+    private static final String LAYOUT = "layout";
+
+    /** The record with the default number of copies. Only pools that have this number get more. */
+    private static final String COPIES = "copies";
+
+    /** The record that exists once new pools get the host as their failure domain. */
+    private static final String BY_HOST = "by-host";
+
+    /** The records with the last failure domain that each pool has got, so that an operator can take it back. */
+    private static final String DOMAIN = "failure-domain/";
+
+    /** With two disks, either alone must have every write. Ceph's default would accept writes to one copy. */
+    private static final ClusterCommand BOTH_COPIES = setOption("osd_pool_default_min_size", 2);
+
+    private static final String PROFILE = "server";
+    private static final int FIRST_PGS = 8;
+
+    private PoolPlan() {}
+
+    /** Returns the cluster's layout, or nothing unless a server has completed the creation of the cluster. */
+    public static Optional<Layout> layout(ClusterState state) {
+        return Optional.ofNullable(state.records().get(LAYOUT)).map(Layout::parse);
+    }
+
+    /** Returns the steps that complete a new cluster. The commands of one step can run at the same time. */
+    public static List<List<ClusterCommand>> creation(Layout layout, int disks) {
+        int copies = Math.min(disks, layout.copies());
+        List<ClusterCommand> settings = new ArrayList<>(List.of(
+                setOption("osd_pool_default_size", copies),
+                setOption("mon_osd_reporter_subtree_level", "osd"),
+                putRecord(COPIES, copies),
+                ClusterCommand.of("mgr module enable", "module", "dashboard")));
+        if (disks == 2 && copies == 2) {
+            settings.add(BOTH_COPIES);
+        }
+        if (layout.isErasure()) {
+            List<String> profile = List.of("k=" + layout.k(), "m=" + layout.m(), "crush-failure-domain=osd");
+            settings.add(ClusterCommand.of("osd erasure-code-profile set", "name", PROFILE, "profile", profile));
+        }
+        Map<String, Integer> pgNums = new LinkedHashMap<>(GatewayPools.pgNums());
+        pgNums.put(RBD, FIRST_PGS);
+        List<ClusterCommand> pools = new ArrayList<>();
+        List<ClusterCommand> properties = new ArrayList<>();
+        pgNums.forEach((pool, pgNum) -> {
+            boolean isData = pool.equals(GatewayPools.DATA);
+            if (isData && layout.isErasure()) {
+                pools.add(ClusterCommand.of(
+                        "osd pool create",
+                        "pool",
+                        pool,
+                        "pg_num",
+                        pgNum,
+                        "pool_type",
+                        "erasure",
+                        "erasure_code_profile",
+                        PROFILE));
+            } else {
+                // The autoscaler would give even an empty pool 32 PGs, each of which costs memory.
+                int least = List.of(GatewayPools.DATA, GatewayPools.INDEX, RBD).contains(pool) ? pgNum : 1;
+                pools.add(ClusterCommand.of("osd pool create", "pool", pool, "pg_num", least, "pg_num_min", least));
+            }
+            properties.add(ClusterCommand.of(
+                    "osd pool application enable", "pool", pool, "app", pool.equals(RBD) ? "rbd" : "rgw"));
+        });
+        return List.of(settings, pools, properties, List.of(putRecord(LAYOUT, layout)));
+    }
+
+    /** Returns whether the next commands depend on the reports of the PGs. */
+    static boolean awaitsPgs(ClusterState state) {
+        return canAddCopy(state) || state.records().keySet().stream().anyMatch(key -> key.startsWith(MIN_SIZE));
+    }
+
+    /** Returns the commands that are due. They must run in this order, and stop at the first that fails. */
+    public static List<ClusterCommand> next(ClusterState state) {
+        if (layout(state).isEmpty()) {
+            return List.of();
+        }
+        return Stream.of(
+                        returningOsds(state),
+                        enoughTries(state),
+                        minSizes(state),
+                        furtherCopy(state),
+                        failureDomains(state))
+                .filter(commands -> !commands.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private static List<ClusterCommand> returningOsds(ClusterState state) {
+        return IntStream.range(0, state.map().maxOsd())
+                .filter(osd ->
+                        state.records().containsKey(OUT + osd) && state.map().isUp(osd))
+                .boxed()
+                .flatMap(osd -> Stream.of(ClusterCommand.forOsd("osd in", osd), removeRecord(OUT + osd)))
+                .toList();
+    }
+
+    private static List<ClusterCommand> enoughTries(ClusterState state) {
+        OsdMap map = state.map();
+        HostWeights weights = HostWeights.of(state);
+        return map.pools().values().stream()
+                .flatMap(pool -> FailureDomain.of(map.crushMap(), pool.crushRule())
+                        .flatMap(domain ->
+                                FailureDomain.raiseTries(map, pool.crushRule(), weights.tries(domain, pool.size())))
+                        .stream())
+                .limit(1)
+                .toList();
+    }
+
+    private static List<ClusterCommand> minSizes(ClusterState state) {
+        List<ClusterCommand> commands = new ArrayList<>();
+        state.records().forEach((key, value) -> {
+            if (key.startsWith(MIN_SIZE)) {
+                long id = Long.parseLong(key.substring(MIN_SIZE.length()));
+                int wanted = Integer.parseInt(value);
+                PgPool pool = state.map().pool(id);
+                if (pool == null || pool.minSize() >= wanted) {
+                    commands.add(removeRecord(key));
+                } else if (state.actingSizes().getOrDefault(id, 0) >= wanted) {
+                    commands.add(setPool(name(state, id), "min_size", wanted));
+                }
+            }
+        });
+        return commands;
+    }
+
+    private static int copies(ClusterState state) {
+        return Integer.parseInt(state.records().getOrDefault(COPIES, "3"));
+    }
+
+    private static boolean canAddCopy(ClusterState state) {
+        Collection<Long> hosts = hosts(state);
+        long places = state.records().containsKey(BY_HOST)
+                ? hosts.size()
+                : hosts.stream().mapToLong(osds -> osds).sum();
+        return copies(state)
+                < Math.min(places, layout(state).map(Layout::copies).orElse(0));
+    }
+
+    /** Adds one copy at a time, because a new size also raises {@code min_size}, which complete copies must meet. */
+    private static List<ClusterCommand> furtherCopy(ClusterState state) {
+        if (!canAddCopy(state)) {
+            return List.of();
+        }
+        int copies = copies(state);
+        List<ClusterCommand> commands = new ArrayList<>(List.of(setOption("osd_pool_default_size", copies + 1)));
+        for (var entry : state.map().pools().entrySet()) {
+            PgPool pool = entry.getValue();
+            boolean fits = FailureDomain.of(state.map().crushMap(), pool.crushRule())
+                    .filter(domain ->
+                            domain == FailureDomain.OSD || hosts(state).size() > copies)
+                    .isPresent();
+            if (pool.isReplicated() && pool.size() == copies && !pool.has(PoolFlag.NOSIZECHANGE) && fits) {
+                if (state.actingSizes().getOrDefault(entry.getKey(), 0) < copies) {
+                    return List.of();
+                }
+                commands.add(putRecord(MIN_SIZE + entry.getKey(), 2));
+                commands.add(setPool(name(state, entry.getKey()), "size", copies + 1));
+            }
+        }
+        commands.add(BOTH_COPIES);
+        commands.add(putRecord(COPIES, copies + 1));
+        return commands;
+    }
+
+    private static List<ClusterCommand> failureDomains(ClusterState state) {
+        OsdMap map = state.map();
+        CrushMap crush = map.crushMap();
+        HostWeights weights = HostWeights.of(state);
+        Collection<Long> hosts = weights.counts();
+        List<ClusterCommand> commands = new ArrayList<>();
+        if (hosts.size() >= Math.max(2, copies(state)) && !state.records().containsKey(BY_HOST)) {
+            Optional<Integer> rule = FailureDomain.HOST.findRule(crush, false);
+            if (rule.isEmpty()) {
+                return List.of(FailureDomain.HOST.addRule(map, false));
+            }
+            commands.add(setOption("osd_pool_default_crush_rule", rule.get()));
+            if (hosts.size() >= 3) {
+                commands.add(setOption("mon_osd_reporter_subtree_level", "host"));
+            }
+            commands.add(putRecord(BY_HOST, true));
+        }
+        for (var entry : map.pools().entrySet()) {
+            PgPool pool = entry.getValue();
+            FailureDomain wanted = FailureDomain.strongest(pool, pool.size() - needed(map, pool), hosts);
+            if (FailureDomain.of(crush, pool.crushRule()).orElse(wanted).compareTo(wanted) < 0
+                    && weights.haveRoom(wanted, pool.size(), state.rawBytes())
+                    && !wanted.name().equals(state.records().get(DOMAIN + entry.getKey()))) {
+                Optional<Integer> rule = wanted.findRule(crush, pool.isErasure());
+                if (rule.isEmpty()) {
+                    return List.of(wanted.addRule(map, pool.isErasure()));
+                }
+                Optional<ClusterCommand> tries =
+                        FailureDomain.raiseTries(map, rule.get(), weights.tries(wanted, pool.size()));
+                if (tries.isPresent()) {
+                    return List.of(tries.get());
+                }
+                commands.add(
+                        setPool(name(state, entry.getKey()), "crush_rule", String.valueOf(crush.ruleName(rule.get()))));
+                commands.add(putRecord(DOMAIN + entry.getKey(), wanted));
+            }
+        }
+        return commands;
+    }
+
+    /** Returns the number of copies or shards from which an object of a pool can be read. */
+    static int needed(OsdMap map, PgPool pool) {
+        return pool.isErasure() ? map.dataShards(pool) : 1;
+    }
+
+    static String name(ClusterState state, long pool) {
+        return Objects.requireNonNull(state.map().poolName(pool));
+    }
+
+    /** Returns whether a further host needs two disks, because a pool will put two shards on it. */
+    public static boolean needsPairOfDisks(ClusterState state) {
+        int hosts = hosts(state).size() + 1;
+        return state.map().pools().values().stream()
+                .anyMatch(pool -> hosts < pool.size()
+                        && FailureDomain.of(state.map().crushMap(), pool.crushRule())
+                                .equals(Optional.of(FailureDomain.HOST_PAIRS)));
+    }
+
+    private static Collection<Long> hosts(ClusterState state) {
+        return HostWeights.of(state).counts();
+    }
+}
