@@ -214,7 +214,7 @@ class ServerPlansTest {
     @Test
     void smallDisksAndHostsGetTheirShardsOnceTheDataFits() {
         Site site = new Site(1, 13, 4, Layout.forDisks(4), 0, 4, 8, 12);
-        IntStream.of(0, 4, 8, 12).forEach(osd -> site.setTebibytes(osd, osd == 0 ? 0.2 : 10));
+        IntStream.of(0, 4, 8, 12).forEach(osd -> site.setTebibytes(osd, osd == 0 ? 0.2 : 10.5));
         site.settle();
         site.requireCompleteMappings();
 
