@@ -60,9 +60,10 @@ case $kind in
     options="$options -XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=1"
     # Memory follows use. By default, G1 would grow the heap to eight times its live objects, and keep that. This heap grows
     # in small steps if it is nearly full or the collector is busy. An idle daemon asks for the collection that shrinks it.
-    options="$options -Xms32m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=60"
+    options="$options -Xms32m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=60"
     options="$options -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0"
-    options="$options -XX:+ExplicitGCInvokesConcurrent -XX:TrimNativeHeapInterval=10000"
+    options="$options -XX:+ExplicitGCInvokesConcurrent -XX:TrimNativeHeapInterval=3000"
+    options="$options -Dio.netty.allocator.maxOrder=7" # Each reactor's send buffers grow by 1 MiB, and not by 4.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" # Each arena keeps memory that RocksDB has freed.
     # The heap has at most 2 GiB, and less under a lower memory limit, such as a container's. A daemon's buffers and queues
     # follow its heap. Each share gives 2 GiB with the MemoryMax of the daemon's unit. -Xmx overrides both options.

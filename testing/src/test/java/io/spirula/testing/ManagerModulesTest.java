@@ -1,5 +1,6 @@
 package io.spirula.testing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
@@ -9,7 +10,11 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
+import io.spirula.testing.rados.FreePorts;
 import io.spirula.testing.rados.RadosCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +72,42 @@ class ManagerModulesTest {
                         .output()
                         .utf8())
                 .contains("path=/volumes/_nogroup/home/");
+    }
+
+    @Test
+    void theManagersOfOneProcessShareThePortOfTheMetrics() {
+        int port = FreePorts.one();
+        try (InProcessCluster cluster = InProcessCluster.builder()
+                        .monitors(3)
+                        .osds(1)
+                        .option("mgr/prometheus/server_addr", "127.0.0.1")
+                        .option("mgr/prometheus/server_port", Integer.toString(port))
+                        .start();
+                Rados rados = cluster.connect()) {
+            run(rados, "{'prefix':'mgr module enable','module':'prometheus'}");
+            awaitMetrics(port, "ceph_health_status");
+            assertThat(scrape(port, "/sd/prometheus/sd-config")).containsOnlyOnce(":" + port);
+
+            cluster.stopMonitor(0);
+            awaitMetrics(port, "MON_DOWN");
+            cluster.startMonitor(0); // It leads again, but has not opened the port.
+            run(rados, "{'prefix':'osd set','key':'noout'}");
+            awaitMetrics(port, "OSDMAP_FLAGS");
+        }
+    }
+
+    private static void awaitMetrics(int port, String text) {
+        RadosCluster.await(
+                "the metrics have " + text, () -> scrape(port, "/metrics").contains(text), () -> "");
+    }
+
+    private static String scrape(int port, String path) {
+        try (InputStream page =
+                URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
+            return new String(page.readAllBytes(), UTF_8);
+        } catch (IOException e) {
+            return e.toString();
+        }
     }
 
     private static String run(Rados rados, String command) {

@@ -5,6 +5,7 @@ import io.spirula.host.disk.Membership;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ final class ClusterLink {
     /** The directories by the numbers of their OSDs. A number has at most one. */
     private final Map<Integer, DiskDirectory> present = new ConcurrentHashMap<>();
 
+    private final Map<Integer, DiskDirectory> monitorSlots = new HashMap<>();
     private volatile Membership membership;
     private volatile @Nullable Snapshot latest;
     private long events;
@@ -63,7 +65,18 @@ final class ClusterLink {
         return present.computeIfAbsent(osd, _ -> disk) == disk;
     }
 
+    /** Reserves a port for a disk's new monitor, which may not listen yet. Returns false if another disk has it. */
+    synchronized boolean claimMonitorSlot(int slot, DiskDirectory disk) {
+        releaseMonitorSlot(disk);
+        return monitorSlots.putIfAbsent(slot, disk) == null;
+    }
+
+    synchronized void releaseMonitorSlot(DiskDirectory disk) {
+        monitorSlots.values().remove(disk);
+    }
+
     void release(DiskDirectory disk) {
+        releaseMonitorSlot(disk);
         present.values().remove(disk);
     }
 

@@ -236,6 +236,7 @@ final class DiskAgent {
             monitor = null;
             if (!cluster.admin().state().monitors().containsKey(name)) {
                 disk.deleteMonitor();
+                link.releaseMonitorSlot(disk);
             }
         } else if (running == null
                 && MonitorPlan.of(state)
@@ -262,6 +263,7 @@ final class DiskAgent {
                                 InetAddress.ofLiteral(one.membership().address()),
                                 one.monitorAddress().port())
                         .isEmpty())
+                .filter(one -> link.claimMonitorSlot(one.monitorSlot(), disk))
                 .findFirst()
                 .orElseThrow(() -> new IOException("no port is free for its monitor"));
         LOG.info("adding mon.{} on {}", label.monitor(), disk);

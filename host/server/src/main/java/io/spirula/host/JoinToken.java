@@ -43,7 +43,7 @@ public record JoinToken(Uuid fsid, Instant expiry, CryptoKey key, String monHost
                 ClusterAdmin.secure(Rados.builder().isolated().conf(conf)).connect())) {
             ClusterState state = admin.state();
             admin.key(Membership.CLIENT, EntityAuth.ADMIN_CAPS); // A cluster of separate daemons has none yet.
-            Instant expiry = Instant.now().plus(validity).truncatedTo(ChronoUnit.SECONDS);
+            Instant expiry = Instant.now().plus(validity).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
             // A client reads the maps when it connects.
             String caps = "allow service mon r, allow service osd r, allow command \"auth get-key\" with entity=\""
                     + Membership.CLIENT + "\"";

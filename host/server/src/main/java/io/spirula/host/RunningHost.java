@@ -96,9 +96,12 @@ final class RunningHost {
             return snapshot;
         } catch (RadosException e) {
             link.publish(null);
+            boolean lacksDisk =
+                    agents.stream().anyMatch(agent -> agent.warning().isPresent());
             LOG.warn(
-                    "waiting for more than half of the monitors ({}); if their disks are lost, stop this server and run 'spirula recover'",
-                    e.getMessage());
+                    "waiting for more than half of the monitors ({}){}",
+                    e.getMessage(),
+                    lacksDisk ? "; if their disks are lost, stop this server and run 'spirula recover'" : "");
             return Optional.empty();
         }
     }
@@ -132,7 +135,10 @@ final class RunningHost {
                     throw new ConfigException("these disks belong to the host " + disk.host() + ", which runs at "
                             + address.host() + ": put them into that machine, or stop its server");
                 }
-                if (isHere && !answers) {
+                // This process has locked the disk. What answers may be a manager that has taken the port.
+                boolean isLocked = disks.labels().values().stream()
+                        .anyMatch(label -> label.uuid().equals(disk.uuid()));
+                if (isHere && (isLocked || !answers)) {
                     former.add(Integer.toString(disk.osd()));
                 }
             }

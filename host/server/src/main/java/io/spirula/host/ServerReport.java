@@ -2,6 +2,7 @@ package io.spirula.host;
 
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.host.disk.Membership;
 import io.spirula.host.plan.ClusterCommand;
@@ -9,6 +10,7 @@ import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.FaultTolerance;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.plan.Layout;
+import io.spirula.host.plan.PoolPlan;
 import io.spirula.rgw.daemon.RgwMain;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -55,12 +57,14 @@ final class ServerReport {
                 if (gateway.isKeyNew()) { // The output often goes to the log of a service or a container.
                     lines.add("secret key   " + key.secretKey());
                 }
+            } else {
+                lines.add("access key   that of any S3 user of the cluster; 'radosgw-admin user create' adds one");
             }
         }
         lines.add("console      "
                 + (state.isCoordinator(machine.host())
                         ? ServerOptions.url(options.mainEndpoint(), machine.address(), options.portOfConsole())
-                        : "on another machine, see 'ceph mgr services'"));
+                        : "not on this machine, see 'ceph mgr services'"));
         agents.stream()
                 .flatMap(agent -> agent.conf().stream())
                 .findFirst()
@@ -69,6 +73,8 @@ final class ServerReport {
         tolerance(state).forEach(line -> lines.add(line.contains(" any ") ? line + caveat : line));
         Stream.of(
                         sharedDevices(state, machine.host()),
+                        fullDisks(state),
+                        PoolPlan.unplaceable(state).stream(),
                         link.missing(state).stream()
                                 .map(disk -> "osd." + disk.osd() + " is missing; it was in " + disk.path()),
                         agents.stream().flatMap(agent -> agent.warning().stream()))
@@ -124,5 +130,19 @@ final class ServerReport {
                 .stream()
                 .filter(paths -> paths.size() > 1)
                 .map(paths -> String.join(", ", paths) + " are on one device, and are lost together");
+    }
+
+    private static Stream<String> fullDisks(ClusterState state) {
+        return state.disks().stream()
+                .filter(disk -> state.map().isUp(disk.osd()))
+                .flatMap(disk -> {
+                    var osd = state.map().osd(disk.osd());
+                    String name = disk.path() + " of " + disk.host();
+                    return osd.has(OsdState.FULL)
+                            ? Stream.of(name + " is full, so writes are refused: delete data, or add disks")
+                            : osd.has(OsdState.NEARFULL) || osd.has(OsdState.BACKFILLFULL)
+                                    ? Stream.of(name + " is nearly full")
+                                    : Stream.empty();
+                });
     }
 }

@@ -4,7 +4,6 @@ import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_ADDR;
 import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_PORT;
 
 import io.spirula.common.admin.http.BlockingReactorCall;
-import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.admin.http.PrometheusScrapeHandler;
@@ -33,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -102,7 +102,8 @@ public final class PrometheusModule implements ManagerModule {
     private final SingleTaskTimer timer;
     private final MetricsResponseCache shared;
     private @Nullable ListenAddress listenAddress;
-    private @Nullable HttpServer server;
+    private @Nullable SharedMetricsPort server;
+    private volatile long precedence;
     private volatile int port;
 
     /**
@@ -148,6 +149,7 @@ public final class PrometheusModule implements ManagerModule {
     @Override
     public void start() {
         timer.set(PERIOD, this::start);
+        precedence = 2L * cluster.mgrMap().epoch() + (cluster.isActive() ? 1 : 0);
         ListenAddress wanted = isEnabled() ? configured.get() : null;
         boolean isNew = !Objects.equals(wanted, listenAddress);
         if (isNew) {
@@ -165,7 +167,8 @@ public final class PrometheusModule implements ManagerModule {
 
     private void open(ListenAddress wanted, Level complaint) {
         try {
-            HttpServer opened = HttpServer.listen(wanted.address(), null, this::answer);
+            SharedMetricsPort opened =
+                    SharedMetricsPort.join(this, cluster.monMap().fsid(), wanted.address());
             server = opened;
             port = opened.address().getPort();
             LOG.info("serving metrics on {}", opened.address());
@@ -190,11 +193,17 @@ public final class PrometheusModule implements ManagerModule {
         return "http://" + EntityAddr.msgr2(host, server.address().getPort(), 0).hostPort() + "/";
     }
 
-    private HttpServerResponse answer(HttpServerRequest request) {
+    /** Returns a number that is highest for the active manager. One whose monitor hangs has an older map. */
+    long precedence() {
+        return precedence;
+    }
+
+    /** Answers a request, also for the other managers that share the port. */
+    HttpServerResponse answer(HttpServerRequest request, List<PrometheusModule> others) {
         return switch (request.path()) {
             case "/metrics" ->
                 request.method().matches("GET|HEAD")
-                        ? shared.get(() -> PrometheusScrapeHandler.answer(request, this::page))
+                        ? shared.get(() -> PrometheusScrapeHandler.answer(request, () -> page(others)))
                         : PrometheusScrapeHandler.answer(request, null);
             case "/sd/prometheus/sd-config" -> targets();
             case "/" -> HttpServerResponse.of(200, "text/html; charset=utf-8", INDEX);
@@ -202,8 +211,24 @@ public final class PrometheusModule implements ManagerModule {
         };
     }
 
-    private PrometheusTextWriter page() throws TimeoutException {
-        return write(BlockingReactorCall.await(reactor, this::read, PrometheusScrapeHandler.TIMEOUT));
+    private PrometheusTextWriter page(List<PrometheusModule> others) throws TimeoutException {
+        PrometheusTextWriter page =
+                write(BlockingReactorCall.await(reactor, this::read, PrometheusScrapeHandler.TIMEOUT));
+        for (PrometheusModule other : others) {
+            try {
+                page.counters(
+                        BlockingReactorCall.<List<PerfCounterSample>>await(
+                                other.reactor, other.monitor::readCounters, PERIOD),
+                        other.labels());
+            } catch (TimeoutException | RejectedExecutionException e) {
+                LOG.info("the metrics lack the counters of mon.{}, which does not answer", other.monitorName);
+            }
+        }
+        return page;
+    }
+
+    private Labels labels() {
+        return Labels.of("ceph_daemon", "mon." + monitorName);
     }
 
     /** Takes a snapshot of all data for one Prometheus scrape and passes it to {@code done}. Called on the reactor. */
@@ -215,8 +240,7 @@ public final class PrometheusModule implements ManagerModule {
 
     /** Formats a snapshot in the Prometheus text format. Any thread may call this method. */
     public PrometheusTextWriter write(ScrapeSnapshot now) {
-        PrometheusTextWriter page =
-                new PrometheusTextWriter().counters(now.counters, Labels.of("ceph_daemon", "mon." + monitorName));
+        PrometheusTextWriter page = new PrometheusTextWriter().counters(now.counters, labels());
         if (now.cluster != null) {
             new ClusterMetrics(now.cluster, page).write();
             ImageMetrics.write(now.images, page);
@@ -235,7 +259,7 @@ public final class PrometheusModule implements ManagerModule {
 
     private void closeServer() {
         if (server != null) {
-            server.close();
+            server.leave(this);
             server = null;
         }
     }

@@ -4,8 +4,10 @@ import io.spirula.common.command.Json;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.types.EntityAddr;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Lists the metrics endpoints of all monitors, OSDs and metadata servers for Prometheus's service discovery. The label
@@ -22,8 +24,9 @@ public final class ScrapeTargets {
      */
     public static String json(ClusterSnapshot state, int monitorPort) {
         List<Object> targets = new ArrayList<>();
+        Set<String> hosts = new HashSet<>(); // The monitors of one address have one port.
         for (MonInfo mon : state.monmap().members()) {
-            if (mon.isPlaced()) {
+            if (mon.isPlaced() && hosts.add(mon.addrs().front().host())) {
                 Map<String, String> metadata = state.monitors().getOrDefault(mon.name(), Map.of());
                 String host = mon.addrs().front().host();
                 targets.add(target(

@@ -212,7 +212,8 @@ public final class MonMain {
                     });
             MonDaemon daemon = DaemonOwner.on(reactor, () -> {
                 MonDaemon d = new MonDaemon(name, env);
-                d.whenOut(why -> program.failed(new StoreFailure(why)));
+                d.whenOut(why -> program.failed(
+                        d.monmap().map().rank(name) < 0 ? new StoreFailure.Removed(why) : new StoreFailure(why)));
                 d.start();
                 return d;
             });

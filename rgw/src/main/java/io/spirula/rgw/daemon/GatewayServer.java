@@ -148,9 +148,11 @@ public final class GatewayServer implements AutoCloseable {
         }
     }
 
+    /** Returns the limits. A gateway with a part of the heap also leaves the other daemons their file descriptors. */
     private static HttpFrontend.Limits limits(long heapBytes) {
         long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
+                        - (heapBytes < Runtime.getRuntime().maxMemory() ? unix.getOpenFileDescriptorCount() : 0)
                 : Long.MAX_VALUE;
         return HttpFrontend.Limits.of(heapBytes, descriptors);
     }

@@ -1,6 +1,7 @@
 package io.spirula.host.daemon;
 
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.mon.store.StoreFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -88,6 +89,12 @@ public final class Supervisor {
         if (System.nanoTime() - began > STABLE_RUN.toNanos()) {
             failures.set(0);
             failuresAfterJoining = 0;
+        }
+        if (why instanceof StoreFailure.Removed) { // That is a usual step of growth, after which the store is deleted.
+            LOG.info("has left the monitors");
+
+            failures.incrementAndGet();
+            return USUAL_DELAY_MAX;
         }
         long seconds = doubled(failures.getAndIncrement(), USUAL_DELAY_MAX);
         if (daemon.hasJoined()) { // Only then does a failure disturb the cluster.

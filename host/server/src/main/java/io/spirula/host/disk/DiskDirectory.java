@@ -133,6 +133,9 @@ public final class DiskDirectory {
     /** Creates the directory if it is missing, and labels it. */
     public void claim(DiskLabel label) throws IOException {
         Files.createDirectories(path);
+        if (path.toFile().getTotalSpace() == 0) {
+            throw new IOException("its file system reports no size");
+        }
         lock();
         write(label);
         Files.deleteIfExists(replacementRequest());
@@ -149,8 +152,8 @@ public final class DiskDirectory {
             Path label = path.resolve(LABEL);
             if (Files.exists(label) && !Files.getOwner(label).equals(Files.getOwner(Path.of("/proc/self")))) {
                 // Files that root created here would keep the server's own user from starting.
-                throw new ConfigException(
-                        path + " belongs to the user " + Files.getOwner(label) + ": run this command as that user");
+                throw new ConfigException(path + " belongs to the user " + Files.getOwner(label)
+                        + ": run this command as that user, or change the owner");
             }
             FileChannel file =
                     FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -85,7 +85,8 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
      */
     static DiskLabel decode(String text) throws IOException {
         if (!text.equals(sealed(text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM)))))) {
-            throw new IOException("its label is damaged");
+            throw new IOException(
+                    "its label is damaged: mount another disk or empty it, and run 'spirula replace-disk'");
         }
         Properties fields = new Properties();
         fields.load(new StringReader(text));

@@ -46,6 +46,10 @@ public final class DiskSet {
      * @throws ConfigException if one has foreign files, is named twice, or does not belong with the others
      */
     public static DiskSet examine(List<Path> paths) throws InterruptedException {
+        return examine(paths, MachineNotes.ofUser());
+    }
+
+    static DiskSet examine(List<Path> paths, MachineNotes notes) throws InterruptedException {
         DiskSet set = new DiskSet();
         paths.forEach(path -> set.contents.put(new DiskDirectory(path), new DiskContents.Empty()));
         Map<DiskDirectory, Path> real = set.onEach(
@@ -55,7 +59,14 @@ public final class DiskSet {
                 throw new ConfigException(disk + " is the same as, or inside of, " + other + ": name each disk once");
             }
         }));
-        set.contents.putAll(set.onEach(real.keySet(), DiskDirectory::examine));
+        set.contents.putAll(set.onEach(real.keySet(), disk -> {
+            DiskContents found = disk.examine();
+            // Files below the mount point of a dead disk must not keep the other disks from serving.
+            return found instanceof DiskContents.Foreign(String file) && notes.isUnmounted(disk)
+                    ? new DiskContents.Unusable(
+                            "its disk is not mounted, and it has other files, such as '" + file + "'")
+                    : found;
+        }));
         set.contents.forEach((disk, found) -> {
             if (found instanceof DiskContents.Foreign(String file)) {
                 throw new ConfigException(disk + " has other files, such as '" + file + "': give an empty directory");

@@ -31,17 +31,29 @@ public record MachineNotes(Path directory) {
     public void noteMount(DiskDirectory disk) throws IOException {
         Path point = Devices.mountPointOf(disk.path());
         if (point.getNameCount() > 0) {
-            write(mountFile(disk), point.toString());
+            noteMount(disk, point);
         }
+    }
+
+    void noteMount(DiskDirectory disk, Path point) {
+        write(mountFile(disk), point.toString());
+    }
+
+    /** Returns whether a directory was last used on a file system that is not mounted now. */
+    boolean isUnmounted(DiskDirectory disk) throws IOException {
+        return !Devices.mountPointOf(disk.path()).startsWith(lastMount(disk));
+    }
+
+    private String lastMount(DiskDirectory disk) {
+        return read(mountFile(disk)).orElse("/");
     }
 
     /**
      * Throws a {@link ConfigException} if an empty directory was last used on a file system that is not mounted now.
      */
     public void requireMounted(DiskDirectory disk) throws IOException {
-        String last = read(mountFile(disk)).orElse("/");
-        if (!Devices.mountPointOf(disk.path()).startsWith(last)) {
-            throw new ConfigException(disk + " is empty, and " + last
+        if (isUnmounted(disk)) {
+            throw new ConfigException(disk + " is empty, and " + lastMount(disk)
                     + " is not mounted as it was: mount it, or delete " + mountFile(disk) + " to begin anew");
         }
     }

@@ -64,6 +64,9 @@ public final class PoolPlan {
         List<ClusterCommand> settings = new ArrayList<>(List.of(
                 setOption("osd_pool_default_size", copies),
                 setOption("mon_osd_reporter_subtree_level", "osd"),
+                // Deleted objects free their space as soon as on a standalone gateway, and not after hours.
+                setOption("rgw_gc_obj_min_wait", 60),
+                setOption("rgw_gc_processor_period", 60),
                 putRecord(COPIES, copies),
                 ClusterCommand.of("mgr module enable", "module", "dashboard")));
         if (disks == 2 && copies == 2) {
@@ -246,6 +249,20 @@ public final class PoolPlan {
 
     static String name(ClusterState state, long pool) {
         return Objects.requireNonNull(state.map().poolName(pool));
+    }
+
+    /** Returns a warning if a pool needs more working hosts than the cluster has. */
+    public static Optional<String> unplaceable(ClusterState state) {
+        int needed = state.map().pools().values().stream()
+                .filter(pool -> FailureDomain.of(state.map().crushMap(), pool.crushRule())
+                        .equals(Optional.of(FailureDomain.HOST)))
+                .mapToInt(PgPool::size)
+                .max()
+                .orElse(0);
+        return needed > hosts(state).size()
+                ? Optional.of(
+                        "full redundancy needs " + needed + " machines: start an absent one, or let a new one join")
+                : Optional.empty();
     }
 
     /** Returns whether a further host needs two disks, because a pool will put two shards on it. */

@@ -138,4 +138,17 @@ class DiskSetTest {
                 .isEmpty();
         assertThat(Devices.missingMount(Path.of("/srv/old"), fstab, List.of())).isEmpty();
     }
+
+    @Test
+    void aFileBelowTheMountPointOfADeadDiskCostsOnlyThatDisk() throws Exception {
+        Path dead = Files.createDirectory(temp.resolve("dead"));
+        Files.createFile(dead.resolve("marker"));
+        MachineNotes notes = new MachineNotes(temp.resolve("notes"));
+        notes.noteMount(new DiskDirectory(dead), dead);
+
+        DiskSet disks = DiskSet.examine(List.of(dead, disk("a", cluster)), notes);
+
+        assertThat(disks.labels()).hasSize(1);
+        assertThat(disks.problems()).singleElement().asString().contains("is not mounted", "marker");
+    }
 }

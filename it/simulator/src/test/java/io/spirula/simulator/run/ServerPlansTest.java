@@ -207,8 +207,10 @@ class ServerPlansTest {
             hosts.add(FaultTolerance.ofHosts(state));
         }
         assertThat(hosts).containsExactly(new FaultTolerance(0, 0), new FaultTolerance(0, 1), new FaultTolerance(1, 1));
+        assertThat(PoolPlan.unplaceable(site.state())).isEmpty();
         IntStream.of(first).mapToObj(site.cluster.osds()::get).forEach(SimOsd::crash);
         site.readAll();
+        assertThat(PoolPlan.unplaceable(site.state()).orElseThrow()).contains("needs 4 machines");
     }
 
     @Test

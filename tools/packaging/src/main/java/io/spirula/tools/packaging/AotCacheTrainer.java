@@ -173,9 +173,8 @@ final class AotCacheTrainer {
             List<String> command = new ArrayList<>(List.of("spirula", "server", "--public-addr", "127.0.0.1"));
             command.addAll(List.of("--rgw-frontends", "endpoint=127.0.0.1:" + ports.reserve(10)));
             IntStream.rangeClosed(1, 4).forEach(disk -> command.add(work + "/disk" + disk));
-            List<String> bench =
-                    client("rados", work + "/disk1/ceph.conf", writes(15_000).replace("training", "rbd"));
-            serveS3(command, STANDALONE_OBJECTS, List.of(bench), work);
+            List<String> image = workload(RadosTrainingLoad.class, work + "/disk1/ceph.conf", "rbd");
+            serveS3(command, STANDALONE_OBJECTS, List.of(image), work);
         }
     }
 

@@ -43,6 +43,10 @@ final class RadosTrainingLoad {
      */
     public static void main(String[] args) {
         try (Rados rados = Rados.builder().conf(Path.of(args[0])).connect()) {
+            if (args.length == 2) { // A server has had the other kinds of load through S3.
+                new RadosTrainingLoad(rados.ioCtx(args[1])).image(REPLICATED_OPERATIONS);
+                return;
+            }
             omaps(rados.ioCtx(args[1]));
             RadosTrainingLoad replicated = new RadosTrainingLoad(rados.ioCtx(args[1]));
             replicated.image(REPLICATED_OPERATIONS);
