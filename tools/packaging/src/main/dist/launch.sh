@@ -63,7 +63,10 @@ case $kind in
     options="$options -Xms32m -XX:GCTimeRatio=1 -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=60"
     options="$options -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0"
     options="$options -XX:+ExplicitGCInvokesConcurrent -XX:TrimNativeHeapInterval=3000"
-    options="$options -Dio.netty.allocator.maxOrder=7" # Each reactor's send buffers grow by 1 MiB, and not by 4.
+    case $cache in # Each of Netty's arenas takes 4 MiB at a time, which only a gateway's buffers need.
+      ceph-*) options="$options -Dio.netty.allocator.maxOrder=7" ;;
+      spirula-server) options="$options -Dio.netty.allocator.numDirectArenas=$((($(nproc) + 1) / 2))" ;;
+    esac
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}" # Each arena keeps memory that RocksDB has freed.
     # The heap has at most 2 GiB, and less under a lower memory limit, such as a container's. A daemon's buffers and queues
     # follow its heap. Each share gives 2 GiB with the MemoryMax of the daemon's unit. -Xmx overrides both options.

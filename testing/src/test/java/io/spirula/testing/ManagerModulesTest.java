@@ -98,7 +98,9 @@ class ManagerModulesTest {
 
     private static void awaitMetrics(int port, String text) {
         RadosCluster.await(
-                "the metrics have " + text, () -> scrape(port, "/metrics").contains(text), () -> "");
+                "the metrics have " + text,
+                () -> scrape(port, "/metrics").contains(text),
+                () -> scrape(port, "/metrics"));
     }
 
     private static String scrape(int port, String path) {

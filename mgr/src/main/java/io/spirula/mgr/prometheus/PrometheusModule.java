@@ -30,7 +30,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -212,19 +214,16 @@ public final class PrometheusModule implements ManagerModule {
     }
 
     private PrometheusTextWriter page(List<PrometheusModule> others) throws TimeoutException {
-        PrometheusTextWriter page =
-                write(BlockingReactorCall.await(reactor, this::read, PrometheusScrapeHandler.TIMEOUT));
+        Map<Labels, List<PerfCounterSample>> counters = new LinkedHashMap<>();
         for (PrometheusModule other : others) {
             try {
-                page.counters(
-                        BlockingReactorCall.<List<PerfCounterSample>>await(
-                                other.reactor, other.monitor::readCounters, PERIOD),
-                        other.labels());
+                counters.put(
+                        other.labels(), BlockingReactorCall.await(other.reactor, other.monitor::readCounters, PERIOD));
             } catch (TimeoutException | RejectedExecutionException e) {
                 LOG.info("the metrics lack the counters of mon.{}, which does not answer", other.monitorName);
             }
         }
-        return page;
+        return write(BlockingReactorCall.await(reactor, this::read, PrometheusScrapeHandler.TIMEOUT), counters);
     }
 
     private Labels labels() {
@@ -240,7 +239,13 @@ public final class PrometheusModule implements ManagerModule {
 
     /** Formats a snapshot in the Prometheus text format. Any thread may call this method. */
     public PrometheusTextWriter write(ScrapeSnapshot now) {
-        PrometheusTextWriter page = new PrometheusTextWriter().counters(now.counters, labels());
+        return write(now, Map.of());
+    }
+
+    private PrometheusTextWriter write(ScrapeSnapshot now, Map<Labels, List<PerfCounterSample>> ofOthers) {
+        Map<Labels, List<PerfCounterSample>> counters = new LinkedHashMap<>(ofOthers);
+        counters.put(labels(), now.counters);
+        PrometheusTextWriter page = new PrometheusTextWriter().counters(counters);
         if (now.cluster != null) {
             new ClusterMetrics(now.cluster, page).write();
             ImageMetrics.write(now.images, page);

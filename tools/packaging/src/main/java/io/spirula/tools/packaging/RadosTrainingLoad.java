@@ -39,7 +39,8 @@ final class RadosTrainingLoad {
     /**
      * Runs the RADOS workload that trains the OSD's AOT cache.
      *
-     * @param args the cluster's configuration file, a replicated pool, and an erasure-coded pool with overwrites
+     * @param args the cluster's configuration file, a replicated pool, and optionally an erasure-coded pool with
+     *     overwrites
      */
     public static void main(String[] args) {
         try (Rados rados = Rados.builder().conf(Path.of(args[0])).connect()) {

@@ -3,9 +3,12 @@ package io.spirula.common.metrics.text;
 import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounterSample;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -77,22 +80,40 @@ public final class PrometheusTextWriter {
      * @param labels the labels that name the daemon
      */
     public PrometheusTextWriter counters(List<PerfCounterSample> readings, Labels labels) {
-        for (PerfCounterSample reading : readings) {
-            String name = "ceph_" + reading.name().replaceAll("[^A-Za-z0-9]+", "_");
-            switch (reading.value()) {
-                case PerfCounterSample.Count c ->
-                    family(name, MetricType.COUNTER, reading.text()).sample(labels, c.value());
-                case PerfCounterSample.Gauge g ->
-                    family(name, MetricType.GAUGE, reading.text()).sample(labels, g.value());
-                case PerfCounterSample.SumAndCount m ->
-                    family(name, MetricType.SUMMARY, reading.text())
-                            .line("_sum", labels, Long.toString(m.sum()))
-                            .line("_count", labels, Long.toString(m.count()));
-                case PerfCounterSample.LatencyHistogram t ->
-                    family(name, MetricType.HISTOGRAM, reading.text()).histogram(t, labels);
-            }
-        }
+        return counters(Map.of(labels, readings));
+    }
+
+    /** Writes the performance counters of several daemons, each with its labels. */
+    public PrometheusTextWriter counters(Map<Labels, List<PerfCounterSample>> daemons) {
+        Map<String, List<Map.Entry<Labels, PerfCounterSample>>> byName = new LinkedHashMap<>();
+        daemons.forEach((labels, readings) ->
+                readings.forEach(reading -> byName.computeIfAbsent(reading.name(), name -> new ArrayList<>())
+                        .add(Map.entry(labels, reading))));
+        byName.forEach((name, samples) -> {
+            PerfCounterSample first = samples.getFirst().getValue();
+            family("ceph_" + name.replaceAll("[^A-Za-z0-9]+", "_"), typeOf(first), first.text());
+            samples.forEach(one -> counter(one.getValue(), one.getKey()));
+        });
         return this;
+    }
+
+    private static MetricType typeOf(PerfCounterSample reading) {
+        return switch (reading.value()) {
+            case PerfCounterSample.Count unused -> MetricType.COUNTER;
+            case PerfCounterSample.Gauge unused -> MetricType.GAUGE;
+            case PerfCounterSample.SumAndCount unused -> MetricType.SUMMARY;
+            case PerfCounterSample.LatencyHistogram unused -> MetricType.HISTOGRAM;
+        };
+    }
+
+    private void counter(PerfCounterSample reading, Labels labels) {
+        switch (reading.value()) {
+            case PerfCounterSample.Count c -> sample(labels, c.value());
+            case PerfCounterSample.Gauge g -> sample(labels, g.value());
+            case PerfCounterSample.SumAndCount m ->
+                line("_sum", labels, Long.toString(m.sum())).line("_count", labels, Long.toString(m.count()));
+            case PerfCounterSample.LatencyHistogram t -> histogram(t, labels);
+        }
     }
 
     private void histogram(PerfCounterSample.LatencyHistogram times, Labels labels) {
