@@ -55,8 +55,8 @@ class HostScriptTest {
                 .containsSubsequence(
                         "ceph-mon -i h1 --mkfs --public-addr 10.0.0.1 --keyring " + data
                                 + "/initial.keyring --log-file /dev/null",
-                        "[client.admin]",
                         "[mon.]",
+                        "[client.admin]",
                         "systemctl enable --now ceph-mon@h1");
         Path keyring = directory.resolve("etc/ceph.client.admin.keyring");
         String key = Files.readString(keyring);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 
 class OsdCommandsTest {
@@ -103,8 +104,11 @@ class OsdCommandsTest {
     @Test
     void theOsdsOfAHostRunUntilTheirDataHasMoved() {
         fake.answers.put("osd safe-to-destroy", "pgs currently mapped");
+        fake.atPause = () -> {
+            throw new CancellationException();
+        }; // It would wait for a week.
         assertThatThrownBy(() -> new HostCommands(fake.deployment).remove("h2"))
-                .hasMessageContaining("currently mapped");
-        assertThat(fake.printed.toString(UTF_8)).doesNotContain("stop osd");
+                .isInstanceOf(CancellationException.class);
+        assertThat(fake.printed.toString(UTF_8)).contains("currently mapped").doesNotContain("stop osd");
     }
 }

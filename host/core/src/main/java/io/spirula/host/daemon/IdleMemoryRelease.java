@@ -30,13 +30,16 @@ public final class IdleMemoryRelease {
         try {
             Thread.sleep(PERIOD); // The management classes would delay the start.
             var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+            HeapHeadroom headroom = new HeapHeadroom();
             int idlePeriods = 0;
             while (true) {
                 long before = threads.getTotalThreadAllocatedBytes();
                 Thread.sleep(PERIOD);
                 DataBufferPool.SHARED.trim();
+                headroom.check();
                 idlePeriods = threads.getTotalThreadAllocatedBytes() - before < idleBytes ? idlePeriods + 1 : 0;
                 if (idlePeriods == IDLE_PERIODS) {
+                    headroom.reset();
                     System.gc();
                 }
             }

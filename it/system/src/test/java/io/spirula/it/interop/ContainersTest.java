@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.it.guide.GuidePage;
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
@@ -57,6 +58,33 @@ class ContainersTest {
         try {
             assertThat(shell.run("bash", "-euc", commands).ok().out()).contains("\"display_name\": \"Anna\"");
             new S3Client(URI.create("http://127.0.0.1:" + port), "root", "choose-another").createBucket("photos");
+        } finally {
+            shell.run("docker", "rm", "-f", name);
+            shell.run("docker", "volume", "rm", name);
+        }
+    }
+
+    @Test
+    @Tag(Tier.Nightly.CONTAINERS)
+    void theImageRunsAServerWhoseDataOutlivesTheContainer() throws IOException {
+        Prerequisites.installed("curl", "curl");
+        int port = FreePorts.one();
+        String name = "server-" + UUID.randomUUID();
+        String start = """
+                docker rm -f %1$s
+                docker run -d --name %1$s -m 512m -p 127.0.0.1:%2$d:7480 -v %1$s:/var/lib/ceph \
+                    -e RGW_ACCESS_KEY=root -e RGW_SECRET_KEY=choose-another %3$s
+                curl -fs --retry 180 --retry-delay 1 --retry-all-errors http://127.0.0.1:%2$d/minio/health/ready \
+                    || { docker logs %1$s; false; }
+                """.formatted(name, port, Docker.IMAGE);
+        S3Client s3 = new S3Client(URI.create("http://127.0.0.1:" + port), "root", "choose-another");
+        Shell shell = new Shell(Map.of());
+        try {
+            shell.run("bash", "-euc", start).ok();
+            s3.createBucket("photos");
+            s3.put("photos", "key", Bytes.of("data"));
+            shell.run("bash", "-euc", start).ok();
+            assertThat(s3.get("photos", "key")).isEqualTo(Bytes.of("data"));
         } finally {
             shell.run("docker", "rm", "-f", name);
             shell.run("docker", "volume", "rm", name);
