@@ -24,10 +24,13 @@ final class HeapHeadroom {
 
     /** Looks at the collector. Called periodically. */
     void check() {
-        long pauses = ManagementFactory.getGarbageCollectorMXBeans().stream()
+        check(ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .filter(collector -> collector.getName().equals("G1 Concurrent GC"))
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount)
-                .sum();
+                .sum());
+    }
+
+    void check(long pauses) {
         counts.add(pauses);
         if (counts.size() > PERIODS && pauses - counts.remove() >= MANY_PAUSES) {
             set(Math.max(usualPercent, ROOMY_PERCENT));
