@@ -118,7 +118,9 @@ final class ResponseWriter {
                             : done(awaited).thenApply(x -> Optional.of(remaining));
                 }));
         Futures.whenDone(sent, (x, error) -> response.body().close());
-        return sent;
+        // The connection is closed after a failure. The client first gets the bytes from before it.
+        return sent.exceptionallyCompose(
+                error -> done(lastWrite).handle((x, late) -> error).thenCompose(CompletableFuture::failedFuture));
     }
 
     /** Returns the next bytes of a body. */

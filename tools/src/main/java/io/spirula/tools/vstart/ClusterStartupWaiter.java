@@ -31,18 +31,19 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
      */
     List<String> await(List<DaemonProcess> chosen) throws InterruptedException {
         if (chosen.stream().anyMatch(DaemonProcess::isServer)) {
-            awaitGateway(chosen); // The server has written the keyring by then.
+            // All other daemons of a server start before its gateway. It has written the keyring by then.
+            awaitGateway(chosen, TIMEOUT.multipliedBy(3));
         }
         List<String> troubles = awaitCluster(chosen);
         if (chosen.stream().anyMatch(d -> d.name().equals(ClusterSpec.GATEWAY))) {
-            awaitGateway(chosen);
+            awaitGateway(chosen, TIMEOUT);
         }
         return troubles;
     }
 
-    private void awaitGateway(List<DaemonProcess> chosen) throws InterruptedException {
-        if (!awaitListener(clusterDir.gatewayPort(), TIMEOUT, () -> requireRunning(chosen))) {
-            throw new VstartException("vstart: the S3 gateway does not listen after " + TIMEOUT.toSeconds() + " s: see "
+    private void awaitGateway(List<DaemonProcess> chosen, Duration timeout) throws InterruptedException {
+        if (!awaitListener(clusterDir.gatewayPort(), timeout, () -> requireRunning(chosen))) {
+            throw new VstartException("vstart: the S3 gateway does not listen after " + timeout.toSeconds() + " s: see "
                     + clusterDir.root().resolve("log"));
         }
     }

@@ -1,6 +1,7 @@
 package io.spirula.it.compatibility;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
@@ -14,6 +15,7 @@ import io.spirula.librados.Rados;
 import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.testing.rados.RadosCluster;
 import io.spirula.tools.ceph.TypedCommand;
+import io.spirula.tools.cli.ProgramVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,6 +40,7 @@ final class DiskCluster implements AutoCloseable {
     /** Starts the daemons, with short waits for the read leases and the clients that a crash has left. */
     DiskCluster(Path directory) throws IOException {
         this.directory = directory;
+        System.setProperty(ReportedCephVersion.SPIRULA_VERSION_PROPERTY, ProgramVersion.number()); // as launchers do
         cluster = RadosCluster.builder(MgrDaemon::factory)
                 .directory(directory)
                 .osds(OSDS)
@@ -136,6 +139,7 @@ final class DiskCluster implements AutoCloseable {
     /** Stops the daemons, and fails if one of them has failed. */
     @Override
     public void close() {
+        System.clearProperty(ReportedCephVersion.SPIRULA_VERSION_PROPERTY);
         Assertions.assertAll(cluster::rethrowFailure, rados::close, cluster::close);
     }
 }

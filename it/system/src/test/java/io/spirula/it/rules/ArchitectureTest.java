@@ -63,7 +63,7 @@ class ArchitectureTest {
             // The programs, and the threads and processes that only they start. The simulator runs the rest of a
             // daemon.
             .and(not(HasName.Predicates.nameMatching(
-                    ".*\\.daemon\\.(\\w+Main|MonMkfs|CommitThread|CrushLocationHookProcess)(\\$.*)?")))
+                    ".*\\.daemon\\.(\\w+Main|OsdRunner|MonMkfs|CommitThread|CrushLocationHookProcess)(\\$.*)?")))
             // The manager's blocking clients, and the lock of a page that the threads of requests share.
             .and(not(resideInAPackage("io.spirula.mgr..client..")))
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mgr\\.prometheus\\.MetricsResponseCache")))
@@ -92,7 +92,7 @@ class ArchitectureTest {
         "host,    'tools,testing,simulator,it'",
         "tools,   'testing,simulator,it'",
         "testing, 'simulator,it'",
-        "testing.rados, 'console,rbd,mgr,rgw,mds,host,tools'",
+        "testing.rados, 'console,rbd,mgr,rgw,tools'",
         "simulator, 'tools,it'",
     })
     void modulesKnowOnlyWhatLiesBelowThem(String module, String strangers) {

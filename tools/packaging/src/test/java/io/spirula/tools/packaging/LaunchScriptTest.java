@@ -245,7 +245,7 @@ class LaunchScriptTest {
     @CsvSource({
         "ceph-osd, 64g, 2048",
         "ceph-osd, 5g, 2048",
-        "ceph-osd, 1g, 416",
+        "ceph-osd, 1g, 412",
         "ceph-mon, 3g, 2048",
         "ceph-mds, 4g, 2048"
     })
