@@ -238,11 +238,7 @@ final class DiskAgent {
                 disk.deleteMonitor();
                 link.releaseMonitorSlot(disk);
             }
-        } else if (running == null
-                && MonitorPlan.of(state)
-                        .addition()
-                        .filter(chosen -> chosen.uuid().equals(label.uuid()))
-                        .isPresent()) {
+        } else if (running == null && turn.hasTurn()) {
             addMonitor(label, cluster);
         } else if (!monHostOfClients.equals(label.membership().monHost())) {
             disk.write(label);

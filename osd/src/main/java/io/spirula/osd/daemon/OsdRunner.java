@@ -56,7 +56,7 @@ public final class OsdRunner {
     private final Medium medium;
     private final DaemonLogControl log;
 
-    /** What depends on the place of the store. The defaults suit a store in memory. */
+    /** Adapts an OSD to the medium that holds its store. The defaults suit a store in memory. */
     interface Medium {
         /** Returns the configuration with which the OSD runs. */
         default Config complete(Config config) {

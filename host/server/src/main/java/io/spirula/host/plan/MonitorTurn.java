@@ -31,4 +31,9 @@ public final class MonitorTurn {
                 hasTurn ? overdue >= 0 : MonitorPlan.isPassedOver(state, monitor) && overdue >= BEFORE_NEXT.toNanos();
         return isDue ? Optional.of(MonitorPlan.passOver(monitor, hasTurn)) : Optional.empty();
     }
+
+    /** Returns whether the disk should add its monitor, by the state of the last {@link #next}. */
+    public boolean hasTurn() {
+        return hasTurn;
+    }
 }
