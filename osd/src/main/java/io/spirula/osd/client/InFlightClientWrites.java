@@ -71,6 +71,11 @@ final class InFlightClientWrites {
         return true;
     }
 
+    /** Returns the object that takes the next event. */
+    ObjectId eventObject() {
+        return events.next();
+    }
+
     /** Returns whether a write appends an event to the PG's event log ({@link ObjectEventLog}). */
     boolean hasEvent(ClientOp op, OpExecution execution) {
         return pg.hooks().events() > 0
@@ -93,13 +98,9 @@ final class InFlightClientWrites {
      *
      * @param stored runs once the write is committed on all replicas or shards
      */
-    void submit(
-            ClientOp op,
-            OpExecution execution,
-            PgBackend.OldDataForOverwrite prepared,
-            int result,
-            List<OpResult> outcomes,
-            Runnable stored) {
+    void submit(ClientOpDriver attempt, int result, List<OpResult> outcomes, Runnable stored) {
+        ClientOp op = attempt.op;
+        OpExecution execution = attempt.execution();
         boolean existed = execution.context().exists();
         SnapContext snaps = pg.environment().snapshots().forWrite(op.message().snaps());
         if (ClientOpExecutor.isOnEvents(op)) {
@@ -131,7 +132,7 @@ final class InFlightClientWrites {
                 appended.lock().release();
             };
         }
-        log(op, context, sealed, prepared, durable, () -> {
+        log(attempt, sealed, attempt.prepared, durable, () -> {
             parts.watches().apply(op.connection(), op.reqid().name(), context, execution.watchEffects());
             progress.answer(
                     op, OpReplyFactory.written(op, result, pg.epoch(), outcomes, entry.version(), entry.userVersion()));
@@ -169,18 +170,13 @@ final class InFlightClientWrites {
      * same reply and is not executed, even if other clients have changed the object meanwhile. Ceph:
      * PrimaryLogPG::record_write_error.
      */
-    void recordUnchanged(ClientOp op, ObjectContext context, int result, OsdOpReply reply) {
+    void recordUnchanged(ClientOpDriver attempt, int result, OsdOpReply reply) {
+        ClientOp op = attempt.op;
         Instant mtime = op.message().mtime();
-        PgLogEntry entry =
-                PgLogEntry.of(PgLogEntry.Op.ERROR, context.id(), pg.nextVersion(), EVersion.ZERO, op.reqid(), mtime, 0);
+        PgLogEntry entry = PgLogEntry.of(
+                PgLogEntry.Op.ERROR, attempt.object, pg.nextVersion(), EVersion.ZERO, op.reqid(), mtime, 0);
         LogEntryWithChanges nothing = new LogEntryWithChanges(entry.withResults(result, List.of()), List.of());
-        log(
-                op,
-                context,
-                List.of(nothing),
-                PgBackend.OldDataForOverwrite.NONE,
-                () -> {},
-                () -> progress.answer(op, reply));
+        log(attempt, List.of(nothing), PgBackend.OldDataForOverwrite.NONE, () -> {}, () -> progress.answer(op, reply));
     }
 
     /**
@@ -188,19 +184,19 @@ final class InFlightClientWrites {
      * {@code answered} once the reply may be sent.
      */
     private void log(
-            ClientOp op,
-            ObjectContext context,
+            ClientOpDriver attempt,
             List<LogEntryWithChanges> steps,
             PgBackend.OldDataForOverwrite prepared,
             Runnable durable,
             Runnable answered) {
+        ClientOp op = attempt.op;
         op.reached(ClientOp.Stage.SUB_OP_SENT, parts.writes().waitingForSubops());
         inFlight.put(op.reqid(), new ArrayList<>(0));
         // A write that is not answered may be executed again, so only the answer releases its data.
         op.message().ops().forEach(one -> PooledBuffer.retain(one.input()));
         parts.writes().write(steps, prepared, () -> {
             durable.run();
-            finish(op, context, answered);
+            finish(attempt, answered);
         });
     }
 
@@ -208,12 +204,13 @@ final class InFlightClientWrites {
      * Replies to a committed write. If a replica stored only the log entry, because its object is damaged, the reply
      * waits until the object is recovered there.
      */
-    private void finish(ClientOp op, ObjectContext context, Runnable answered) {
-        ObjectId object = context.id();
+    private void finish(ClientOpDriver attempt, Runnable answered) {
+        ClientOp op = attempt.op;
+        ObjectId object = attempt.object;
         if (op.dropped
                 || pg.members().isDegraded(object)
                         && !parts.recovery().isBadEverywhere(object)
-                        && parts.recovery().mustWait(object, true, op.sequence, () -> finish(op, context, answered))) {
+                        && parts.recovery().mustWait(object, true, op.sequence, () -> finish(attempt, answered))) {
             return;
         }
         if (pg.members().isDegraded(object)) {
@@ -224,7 +221,7 @@ final class InFlightClientWrites {
             answered.run();
             op.message().ops().forEach(one -> PooledBuffer.release(one.input()));
         }
-        context.release(); // after the reply, so that requests that wait for the object are answered later
+        attempt.answered(); // after the reply, so that requests that wait for the object are answered later
         List<ClientOp> duplicates = inFlight.remove(op.reqid());
         if (duplicates != null) {
             duplicates.forEach(progress::restart);

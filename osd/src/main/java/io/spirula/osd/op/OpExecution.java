@@ -234,11 +234,6 @@ public final class OpExecution {
         return metadata.copiedBytes() > 0;
     }
 
-    /** Returns whether the op vector has run to its end. */
-    public boolean hasEnded() {
-        return ended;
-    }
-
     /** Returns 0 or more, or the negative errno of the failed operation. */
     public int result() {
         return result;

@@ -30,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Calls methods that test the framework of object classes. */
@@ -120,8 +121,9 @@ class ClassCallOpsTest {
                 fast.recentRequests());
         ClientRequestOrigin source = new ClientRequestOrigin(ReqId.NONE, EntityAddr.NONE, SingleObjectFixture.NOW);
         OpExecution x = new OpExecution(slow, object.contexts.load(SingleObjectFixture.ID), source, List.of(op));
-        x.run(() -> {});
-        while (!x.hasEnded()) {
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        x.run(() -> hasEnded.set(true));
+        while (!hasEnded.get()) {
             disk.remove().run();
         }
         return x;

@@ -1,0 +1,138 @@
+package io.spirula.osd.client;
+
+import io.spirula.common.types.Errno;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.client.ClientOpDriver.Outcome;
+import io.spirula.osd.client.ClientOpDriver.Step;
+import io.spirula.osd.pgcore.PgContext;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** What must hold whenever a client's request starts, or goes on after a wait. */
+final class ClientOpPreconditions {
+    /** Recovery and scrub come before the lease, because their queues restore the order of the requests. */
+    final List<Step> all = List.of(
+            this::isNotDropped,
+            this::isRecovered,
+            this::isNotScrubbed,
+            this::hasLease,
+            this::isNoDuplicate,
+            this::overtakesNoDroppedWrite,
+            this::isNotBlocklisted);
+
+    private final PgContext pg;
+    private final OsdServicesForClientOps osd;
+    private final PgClientOpQueue.PgComponents parts;
+    private final ClientOpExecutor executor;
+    private final PgBackoffs backoffs;
+    private final InFlightClientWrites writes;
+    private final Predicate<ClientOp> followsDropped;
+
+    ClientOpPreconditions(
+            PgContext pg,
+            OsdServicesForClientOps osd,
+            PgClientOpQueue.PgComponents parts,
+            ClientOpExecutor executor,
+            PgBackoffs backoffs,
+            InFlightClientWrites writes,
+            Predicate<ClientOp> followsDropped) {
+        this.pg = pg;
+        this.osd = osd;
+        this.parts = parts;
+        this.executor = executor;
+        this.backoffs = backoffs;
+        this.writes = writes;
+        this.followsDropped = followsDropped;
+    }
+
+    private static Outcome endIf(boolean hasEnded) {
+        return hasEnded ? Outcome.END : Outcome.CONTINUE;
+    }
+
+    private Outcome isNotDropped(ClientOpDriver attempt) {
+        if (attempt.op.dropped && attempt.execution != null) {
+            attempt.execution.outcomes().forEach(one -> ClientOpExecutor.discardIfRead(attempt.op, one.output()));
+        }
+        return endIf(attempt.op.dropped);
+    }
+
+    private Outcome isRecovered(ClientOpDriver attempt) {
+        return endIf(attempt.needsObject() && waitsForRecovery(attempt.op, attempt.object));
+    }
+
+    private Outcome isNotScrubbed(ClientOpDriver attempt) {
+        return endIf(attempt.needsObject()
+                && attempt.op.traits().writeOrdered()
+                && waitsForScrub(attempt.op, attempt.object));
+    }
+
+    /**
+     * Waits for the read lease, and keeps the lock. If the lease is renewed, no other OSD has served clients meanwhile,
+     * so data that has been read is still current.
+     */
+    private Outcome hasLease(ClientOpDriver attempt) {
+        if (pg.isActive()) {
+            return Outcome.CONTINUE;
+        }
+        executor.waitForLease(attempt.op, attempt::resume);
+        return Outcome.WAIT_AND_REPEAT;
+    }
+
+    private Outcome isNoDuplicate(ClientOpDriver attempt) {
+        return endIf(attempt.execution == null && attempt.op.traits().writes() && writes.isDuplicate(attempt.op));
+    }
+
+    /** Drops a write behind one that was dropped for lack of space, because the client sends both again. */
+    private Outcome overtakesNoDroppedWrite(ClientOpDriver attempt) {
+        boolean overtakes = attempt.execution == null && followsDropped.test(attempt.op);
+        if (overtakes) {
+            executor.rejectForLackOfSpace(attempt.op);
+        }
+        return endIf(overtakes);
+    }
+
+    private Outcome isNotBlocklisted(ClientOpDriver attempt) {
+        boolean isFenced = attempt.needsObject() && attempt.op.isBlocklisted(osd.map());
+        if (isFenced) {
+            executor.refuse(attempt.op, Errno.ESHUTDOWN);
+        }
+        return endIf(isFenced);
+    }
+
+    /**
+     * Returns whether the request was refused for a damaged object, or has to wait for the object's recovery. A waiting
+     * request's client may be sent a backoff.
+     */
+    boolean waitsForRecovery(ClientOp op, ObjectId head) {
+        if (parts.recovery().isBadEverywhere(head)) {
+            executor.refuse(op, Errno.EIO);
+            return true;
+        }
+        if (!parts.recovery().mustWait(head, op.traits().writeOrdered(), op.sequence, () -> executor.restart(op))) {
+            return false;
+        }
+        op.releaseCost();
+        boolean missing = pg.members().isMissing(head);
+        BackoffPolicy policy = osd.backoffPolicy();
+        boolean holdBack = policy.onDegraded() || policy.onUnfound() && missing && pg.isUnfound(head);
+        // Upstream clients would not resend a request for a clone: they compare a backoff's range with the head's id.
+        if (holdBack && head.snap() == ObjectId.HEAD && backoffs.blockObject(op, head)) {
+            parts.recovery().forgetWaiting(head, op.sequence);
+            executor.forget(op);
+            op.drop();
+        } else {
+            op.reached(ClientOp.Stage.DELAYED, missing ? "waiting for missing object" : "waiting for degraded object");
+        }
+        return true;
+    }
+
+    /** Returns whether the request has to wait for a scrub of the object. */
+    boolean waitsForScrub(ClientOp op, ObjectId head) {
+        boolean wait = parts.scrubs().mustWait(head, op.sequence, () -> executor.restart(op));
+        if (wait) {
+            op.releaseCost();
+            op.reached(ClientOp.Stage.DELAYED, "waiting for scrub");
+        }
+        return wait;
+    }
+}
