@@ -7,6 +7,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.message.osd.OsdSuperblock;
+import io.spirula.common.store.LruMap;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
@@ -18,7 +19,6 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,7 +45,7 @@ public final class OsdMetaStore {
     private static final Bytes STORE_EPOCH_KEY = Bytes.of("store_epoch");
 
     private final ObjectStore store;
-    private final Map<Integer, OsdMap> decoded = new LinkedHashMap<>(64, 0.75f, true);
+    private final Map<Integer, OsdMap> decoded = new LruMap<>(CACHED_MAPS);
     /**
      * The newest incremental OSD maps. Peers that need maps are usually a few epochs behind, so the reactor need not
      * read the store for them.
@@ -208,7 +208,7 @@ public final class OsdMetaStore {
 
     /** Adds the next OSD map to {@code transaction}, with the incremental map that led to it if there was one. */
     void add(OsdMap map, Bytes full, @Nullable Bytes incremental, Transaction transaction) {
-        cache(map.epoch(), map);
+        decoded.put(map.epoch(), map);
         transaction.add(put(FULL, key(map.epoch()), full));
         if (incremental != null) {
             Bytes compact = incremental.compact();
@@ -299,15 +299,8 @@ public final class OsdMetaStore {
             return null;
         }
         OsdMap map = OsdMap.CODEC.fromBytes(full);
-        cache(epoch, map);
-        return map;
-    }
-
-    private void cache(int epoch, OsdMap map) {
         decoded.put(epoch, map);
-        if (decoded.size() > CACHED_MAPS) {
-            decoded.remove(decoded.keySet().iterator().next());
-        }
+        return map;
     }
 
     public @Nullable Bytes full(int epoch) {

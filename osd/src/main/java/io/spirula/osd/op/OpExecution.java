@@ -134,8 +134,6 @@ public final class OpExecution {
      */
     private boolean failsAsPending;
 
-    private boolean ended;
-
     /** The number of checksums computed so far. */
     long checksums;
 
@@ -795,7 +793,6 @@ public final class OpExecution {
     }
 
     private void end() {
-        ended = true;
         budget.cost.timed(() -> {
             Objects.requireNonNull(done, "not running").run();
             return 0;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.policy;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import io.spirula.common.store.LruMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A thread-safe LRU cache of parsed policies. */
@@ -11,10 +11,7 @@ public final class PolicyCache {
 
     private record Key(PolicyParser.PolicyType kind, String text) {}
 
-    /** The cached policies, least recently used first. */
-    private final SequencedMap<Key, PolicyDocument> parsed = new LinkedHashMap<>(16, 0.75f, true);
-
-    private int chars;
+    private final Map<Key, PolicyDocument> parsed = new LruMap<>(MAX_CHARS, (key, policy) -> key.text.length());
 
     /** Returns the policy of a bucket, like {@link PolicyDocument#ofBucket}. */
     public PolicyDocument ofBucket(String text, String tenant, String bucket) {
@@ -28,17 +25,7 @@ public final class PolicyCache {
 
     private PolicyDocument find(PolicyParser.PolicyType kind, String text) {
         synchronized (parsed) {
-            Key key = new Key(kind, text);
-            PolicyDocument policy = parsed.get(key);
-            if (policy == null) {
-                policy = PolicyDocument.of(key.kind, key.text);
-                parsed.put(key, policy);
-                chars += text.length();
-                while (chars > MAX_CHARS) {
-                    chars -= parsed.pollFirstEntry().getKey().text.length();
-                }
-            }
-            return policy;
+            return parsed.computeIfAbsent(new Key(kind, text), key -> PolicyDocument.of(key.kind, key.text));
         }
     }
 }

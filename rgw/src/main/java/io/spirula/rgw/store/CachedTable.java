@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
+import io.spirula.common.store.LruMap;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,14 +42,11 @@ public final class CachedTable implements ForwardingTable {
     private final CacheInvalidationChannel notices;
     private final Clock clock;
     private final BiPredicate<Bytes, CellAddress> isOnlyListed;
-    /** The cached cells, least recently used first. */
-    private final LinkedHashMap<CacheKey, CachedValue> cache = new LinkedHashMap<>(16, 0.75f, true);
+    private Map<CacheKey, CachedValue> cache = new LruMap<>(0);
 
     /** The hash codes of the values whose removal has been announced, with the times in nanoseconds, oldest first. */
     private final LinkedHashMap<Integer, Long> announced = new LinkedHashMap<>();
 
-    private volatile long maxBytes;
-    private long bytes;
     /** Counts invalidations. A read that overlaps one may return the old value, and must not be cached. */
     private long changes;
 
@@ -75,7 +73,9 @@ public final class CachedTable implements ForwardingTable {
 
     /** Turns the cache on, with a size in bytes. */
     public void enableCache(long size) {
-        maxBytes = size;
+        synchronized (this) {
+            cache = new LruMap<>(size, (key, cached) -> key.size() + cached.value.size());
+        }
         subscription = notices.subscribe(this::invalidate);
     }
 
@@ -118,27 +118,13 @@ public final class CachedTable implements ForwardingTable {
                 || found.values().stream().anyMatch(value -> announced.containsKey(value.hashCode()))) {
             return;
         }
-        found.forEach((cell, value) -> {
-            CacheKey cacheKey = new CacheKey(row, cell);
-            evict(cacheKey);
-            cache.put(cacheKey, new CachedValue(value.compact(), clock.nanoTime()));
-            bytes += cacheKey.size() + value.size();
-        });
-        while (bytes > maxBytes) {
-            evict(cache.firstEntry().getKey());
-        }
+        found.forEach((cell, value) ->
+                cache.put(new CacheKey(row, cell), new CachedValue(value.compact(), clock.nanoTime())));
     }
 
     private void expireAnnouncements() {
         while (!announced.isEmpty() && clock.nanoTime() - announced.firstEntry().getValue() > TTL.toNanos()) {
             announced.pollFirstEntry();
-        }
-    }
-
-    private void evict(CacheKey cacheKey) {
-        CachedValue old = cache.remove(cacheKey);
-        if (old != null) {
-            bytes -= cacheKey.size() + old.value.size();
         }
     }
 
@@ -199,7 +185,6 @@ public final class CachedTable implements ForwardingTable {
         if (notice.isEmpty()) {
             changes++;
             cache.clear();
-            bytes = 0;
             return;
         }
         Decoder in = new Decoder(notice);
@@ -213,6 +198,6 @@ public final class CachedTable implements ForwardingTable {
 
     private synchronized void invalidate(Bytes row, Collection<CellAddress> changed) {
         changes++;
-        changed.forEach(cell -> evict(new CacheKey(row, cell)));
+        changed.forEach(cell -> cache.remove(new CacheKey(row, cell)));
     }
 }

@@ -1,19 +1,15 @@
 package io.spirula.rgw.xml;
 
 import io.spirula.common.encoding.Bytes;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import io.spirula.common.store.LruMap;
+import java.util.Map;
 
 /**
  * An LRU cache of parsed XML documents, keyed by their text. Most requests need configurations of their bucket, and
  * parsing one takes longer than everything else that is done with it.
  */
 final class XmlDocumentCache {
-    private final int maxChars;
-    /** The cached documents, least recently used first. */
-    private final SequencedMap<String, XmlElement> parsed = new LinkedHashMap<>(16, 0.75f, true);
-
-    private int chars;
+    private final Map<String, XmlElement> parsed;
 
     /**
      * Creates an empty cache of parsed XML documents.
@@ -22,21 +18,11 @@ final class XmlDocumentCache {
      *     character.
      */
     XmlDocumentCache(int maxChars) {
-        this.maxChars = maxChars;
+        parsed = new LruMap<>(maxChars, (text, element) -> text.length());
     }
 
     /** Returns the root element of a document, like {@link XmlElement#parse}. Threads may call it at the same time. */
     synchronized XmlElement find(String document, String root) {
-        XmlElement known = parsed.get(document);
-        if (known != null) {
-            return known;
-        }
-        XmlElement element = XmlElement.parse(Bytes.of(document), root);
-        parsed.put(document, element);
-        chars += document.length();
-        while (chars > maxChars) {
-            chars -= parsed.pollFirstEntry().getKey().length();
-        }
-        return element;
+        return parsed.computeIfAbsent(document, text -> XmlElement.parse(Bytes.of(text), root));
     }
 }

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.store.LruMap;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CacheByteLimit;
@@ -21,7 +22,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -81,7 +81,7 @@ public final class OnodeCatalog {
     private final CacheByteLimit<OnodeKey> large = new CacheByteLimit<>(LARGE_RECORDS_BYTES_MAX);
     private final NonBlockingDatabaseReader reads;
     private final UnappliedOnodes pending;
-    private final LinkedHashMap<OnodeKey, Onode> cache;
+    private final LruMap<OnodeKey, Onode> cache;
     private CollectionRanges ranges = new CollectionRanges();
     private RemovedCollectionRanges removed = new RemovedCollectionRanges();
     /**
@@ -95,8 +95,6 @@ public final class OnodeCatalog {
      */
     private @Nullable OnodeKey absent;
 
-    private long hits;
-    private long misses;
     private long nextObject;
     private long reserved;
 
@@ -108,12 +106,7 @@ public final class OnodeCatalog {
     OnodeCatalog(NonBlockingDatabaseReader reads, UnappliedOnodes pending, int cachedObjects) {
         this.reads = reads;
         this.pending = pending;
-        cache = new LinkedHashMap<>(1024, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<OnodeKey, Onode> eldest) {
-                return size() > cachedObjects;
-            }
-        };
+        cache = new LruMap<>(cachedObjects);
         load(RANGE, (key, value) -> ranges.apply(new Transaction.CreateCollection(collection(key), value[0])));
         load(
                 REMOVED,
@@ -246,15 +239,13 @@ public final class OnodeCatalog {
 
     @Nullable
     Onode find(OnodeKey ref) {
-        Onode cached = cache.get(ref);
-        if (cached != null) {
-            hits++;
-            return cached;
-        }
         if (ref.equals(absent)) {
             return null;
         }
-        misses++;
+        Onode cached = cache.get(ref);
+        if (cached != null) {
+            return cached;
+        }
         Onode onode = stored(ref);
         if (onode == null || removed.contain(ref, onode.number)) {
             absent = ref;
@@ -266,7 +257,7 @@ public final class OnodeCatalog {
     }
 
     ObjectStore.CacheStats cacheUse() {
-        return new ObjectStore.CacheStats(cache.size(), hits, misses);
+        return new ObjectStore.CacheStats(cache.size(), cache.hits(), cache.misses());
     }
 
     void forgetCached() {

@@ -1,5 +1,6 @@
 package io.spirula.osd.store.kv;
 
+import io.spirula.common.store.LruMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ToIntFunction;
@@ -17,11 +18,8 @@ public final class DecodedValueCache<K, V> {
      */
     private record DirtyValue<V>(long number, V value) {}
 
-    private final long capacity;
-    private final ToIntFunction<V> weight;
     private final Map<K, DirtyValue<V>> changed = new LinkedHashMap<>();
-    private final LinkedHashMap<K, V> stored = new LinkedHashMap<>(16, 0.75f, true);
-    private long bytes;
+    private final Map<K, V> stored;
 
     /**
      * Creates an empty cache.
@@ -30,8 +28,7 @@ public final class DecodedValueCache<K, V> {
      * @param weight returns the approximate heap size of an entry in bytes
      */
     public DecodedValueCache(long capacity, ToIntFunction<V> weight) {
-        this.capacity = capacity;
-        this.weight = weight;
+        stored = new LruMap<>(capacity, (_, value) -> weight.applyAsInt(value));
     }
 
     public @Nullable V get(K key) {
@@ -41,11 +38,7 @@ public final class DecodedValueCache<K, V> {
 
     /** Adds a value that was read from the database. */
     public void loaded(K key, V value) {
-        V replaced = stored.put(key, value);
-        bytes += weight.applyAsInt(value) - (replaced == null ? 0 : weight.applyAsInt(replaced));
-        while (bytes > capacity) {
-            bytes -= weight.applyAsInt(stored.pollFirstEntry().getValue());
-        }
+        stored.put(key, value);
     }
 
     /** Adds a value that the transaction with this number stores. */
@@ -67,6 +60,5 @@ public final class DecodedValueCache<K, V> {
     /** Evicts all clean values. Dirty ones stay pinned. */
     public void forget() {
         stored.clear();
-        bytes = 0;
     }
 }

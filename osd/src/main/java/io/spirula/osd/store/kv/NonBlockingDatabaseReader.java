@@ -2,6 +2,7 @@ package io.spirula.osd.store.kv;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.InlineReadPolicy;
+import io.spirula.common.store.LruMap;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.StoreException;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -35,7 +35,7 @@ public final class NonBlockingDatabaseReader {
     private static final Object GAPS_SEARCHED = new Object();
 
     /** The versions of the omaps in which scans have last met a gap, by their numbers. */
-    private final LinkedHashMap<Long, Object> omapVersions = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Long, Object> omapVersions = new LruMap<>(MAX_OMAP_VERSIONS);
 
     private final KeyValueDatabase db;
     private final InlineReadPolicy direct;
@@ -214,9 +214,6 @@ public final class NonBlockingDatabaseReader {
     private Object omapVersion(byte[] key) {
         long number = ByteBuffer.wrap(key).getLong();
         Object version = omapVersions.computeIfAbsent(number, _ -> new Object());
-        if (omapVersions.size() > MAX_OMAP_VERSIONS) {
-            omapVersions.pollFirstEntry();
-        }
         return version;
     }
 

@@ -1,9 +1,9 @@
 package io.spirula.osd.store.kv;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.LruMap;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.kv.PackedOmapDescriptor.Page;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -21,7 +21,7 @@ public final class OmapPageLookup {
     private final PackedOmapDescriptor.OmapRangeScanner db;
 
     /** The known key ranges between omap pages, as start and exclusive end, by the key prefix of the omap's pages. */
-    private final LinkedHashMap<Long, NavigableMap<Bytes, Bytes>> gaps = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Long, NavigableMap<Bytes, Bytes>> gaps = new LruMap<>(MAX_OMAPS);
 
     public OmapPageLookup(PackedOmapDescriptor.OmapRangeScanner db) {
         this.db = db;
@@ -56,8 +56,5 @@ public final class OmapPageLookup {
             known.clear();
         }
         known.put(first.compact(), end.compact());
-        if (gaps.size() > MAX_OMAPS) {
-            gaps.pollFirstEntry();
-        }
     }
 }

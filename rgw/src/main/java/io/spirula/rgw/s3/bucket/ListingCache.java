@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3.bucket;
 
+import io.spirula.common.store.LruMap;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.UserRegistry;
@@ -7,7 +8,6 @@ import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.s3.bucket.ListingPage.PageKey;
 import io.spirula.rgw.store.TableRevision;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,15 +33,12 @@ final class ListingCache {
     private static final int PAGE_OVERHEAD_BYTES = 1024;
 
     private final Executor reactor;
-    private final long limitBytes;
-    /** The cached listing pages, least recently used first. */
-    private final LinkedHashMap<PageKey, ListingPage> pages = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<PageKey, ListingPage> pages;
+
     /** The pages that are being read ahead. */
     private final Map<PageKey, PendingPrefetch> reading = new HashMap<>();
     /** The bucket index revisions of the most recently read pages. */
     private final LinkedHashSet<TableRevision> seen = new LinkedHashSet<>();
-
-    private long usedBytes;
 
     /** A page that is being read ahead. */
     private static final class PendingPrefetch {
@@ -53,7 +50,7 @@ final class ListingCache {
 
     ListingCache(Executor reactor, long limitBytes) {
         this.reactor = reactor;
-        this.limitBytes = limitBytes;
+        pages = new LruMap<>(limitBytes, ListingCache::bytes);
     }
 
     /** Returns a listing page that reflects all changes acknowledged before this call. */
@@ -92,7 +89,7 @@ final class ListingCache {
                 if (current) {
                     return CompletableFuture.completedFuture(known);
                 }
-                evict(selection);
+                pages.remove(selection);
                 return read(selection, ahead);
             });
         }
@@ -114,7 +111,7 @@ final class ListingCache {
             return found.thenApply(owners -> {
                 ListingPage page = ListingPage.of(selection, listing, owners);
                 if (unchanged) {
-                    keep(selection, page);
+                    pages.put(selection, page);
                 }
                 return page;
             });
@@ -141,7 +138,7 @@ final class ListingCache {
             } else if (reading.size() < MAX_READING) {
                 PendingPrefetch started = new PendingPrefetch();
                 started.further = count - 1;
-                evict(first);
+                pages.remove(first);
                 reading.put(first, started);
                 objects.background()
                         .start(
@@ -167,22 +164,6 @@ final class ListingCache {
             seen.removeFirst();
         }
         return known;
-    }
-
-    private void keep(PageKey selection, ListingPage page) {
-        evict(selection);
-        pages.put(selection, page);
-        usedBytes += bytes(selection, page);
-        while (usedBytes > limitBytes) {
-            evict(pages.firstEntry().getKey());
-        }
-    }
-
-    private void evict(PageKey selection) {
-        ListingPage page = pages.remove(selection);
-        if (page != null) {
-            usedBytes -= bytes(selection, page);
-        }
     }
 
     private static long bytes(PageKey selection, ListingPage page) {
