@@ -5,16 +5,19 @@ import static io.spirula.common.message.cephfs.CapBits.FILE_BUFFER;
 import static io.spirula.common.message.cephfs.CapBits.FILE_READ;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.mds.data.PurgeQueue;
 import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.VisibleXattrs;
+import io.spirula.mds.store.RankStorage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +43,10 @@ public final class CapIssuer {
     /** A directory of which a snapshot is being taken. Clients get no write caps below it meanwhile. */
     public record DirectoryBeingSnapshotted(Inode directory, boolean isIsolatedSubvolume) {}
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
     private final SnapRealmNotifier realms;
     private final PurgeQueue purgeQueue;
     private final ClientWriteRanges ranges;
@@ -65,11 +71,15 @@ public final class CapIssuer {
     private boolean active;
     private boolean isStopping;
 
-    public CapIssuer(RankContext fs, SnapRealmNotifier realms) {
-        this.fs = fs;
+    public CapIssuer(
+            FileTree tree, RankStorage storage, RankClusterAccess cluster, Reactor reactor, SnapRealmNotifier realms) {
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
         this.realms = realms;
-        purgeQueue = new PurgeQueue(fs, this::reevaluate);
-        ranges = new ClientWriteRanges(fs);
+        purgeQueue = new PurgeQueue(tree, storage, cluster, reactor, this::reevaluate);
+        ranges = new ClientWriteRanges(tree.namespace(), storage.journal(), cluster);
     }
 
     public PurgeQueue purgeQueue() {
@@ -83,8 +93,8 @@ public final class CapIssuer {
     /** Starts issuing and revoking caps. Called after a failover once all clients have reported their caps. */
     public void activate() {
         active = true;
-        lastId = (long) fs.map().epoch() << 40;
-        raiseEpochBarrier(fs.cluster().osdMap().epoch());
+        lastId = (long) cluster.mdsMap().epoch() << 40;
+        raiseEpochBarrier(cluster.osdMap().epoch());
         purgeQueue.start();
     }
 
@@ -105,8 +115,7 @@ public final class CapIssuer {
      * epoch of this daemon's own OSD map.
      */
     public void raiseEpochBarrier(int epoch) {
-        epochBarrier =
-                Math.max(epochBarrier, Math.min(epoch, fs.cluster().osdMap().epoch()));
+        epochBarrier = Math.max(epochBarrier, Math.min(epoch, cluster.osdMap().epoch()));
     }
 
     public long count() {
@@ -190,7 +199,7 @@ public final class CapIssuer {
     /** Returns whether any non-primary hard link of a file is in a directory that passes a test or is not cached. */
     public boolean mayBeLinkedIn(Inode file, Predicate<Inode> test) {
         return file.links().stream().skip(1).anyMatch(link -> {
-            Inode directory = fs.cache().cached(link.directory());
+            Inode directory = tree.cache().cached(link.directory());
             return directory == null || test.test(directory);
         });
     }
@@ -265,7 +274,7 @@ public final class CapIssuer {
             granted |= added;
         }
         purgeQueue.examine(inode);
-        inode.wakeWaiters(fs.reactor());
+        inode.wakeWaiters(reactor);
     }
 
     /**
@@ -274,18 +283,19 @@ public final class CapIssuer {
      */
     private void moveInlineData(Inode file) {
         if (!file.mustWaitForData()
-                && fs.subtrees().serves(file)
+                && tree.subtrees().serves(file)
                 && file.caps().stream().allMatch(cap -> (cap.held() & DATA_ACCESS) == 0)) {
-            fs.namespace().update(file, null, now -> now.setInline(now.inline().leaving()));
+            tree.namespace()
+                    .update(file, null, now -> now.setInline(now.inline().leaving()));
             file.markHasObjects();
         }
     }
 
     private void revoke(Cap cap, int bits) {
         if (revoking.add(cap)) {
-            cap.setRevokedAtNanos(fs.nanoTime());
+            cap.setRevokedAtNanos(reactor.clock().nanoTime());
         }
-        cap.inode.markContendedUntil(fs.nanoTime() + CONTENTION_NANOS);
+        cap.inode.markContendedUntil(reactor.clock().nanoTime() + CONTENTION_NANOS);
         issueAndSend(cap, cap.issued() & ~bits);
         dropIfExpired(cap);
     }
@@ -299,10 +309,10 @@ public final class CapIssuer {
      * journaled first. Until that record is durable, the revocation stays pending, and a later call completes it.
      */
     public boolean dropIfExpired(Cap cap) {
-        long silence = fs.nanoTime() - cap.session.renewedAtNanos();
+        long silence = reactor.clock().nanoTime() - cap.session.renewedAtNanos();
         boolean expired = (cap.held() & ~cap.issued() & ANY_WRITE) == 0
-                && silence > cap.session.timeout(fs.map()).toNanos()
-                && !fs.subtrees().isMoving(cap.inode); // A migration has to learn which files the client has open.
+                && silence > cap.session.timeout(cluster.mdsMap()).toNanos()
+                && !tree.subtrees().isMoving(cap.inode); // A migration has to learn which files the client has open.
         if (expired && cap.session.expire()) {
             cap.confirm(cap.seq(), cap.issued());
         }
@@ -324,7 +334,7 @@ public final class CapIssuer {
                 return;
             }
             ranges.extend(cap, cap.wantedMaxSize());
-            if (fs.realms().isIndependentFile(cap.inode)) {
+            if (tree.realms().isIndependentFile(cap.inode)) {
                 realms.announceRealm(cap);
             }
         }
@@ -344,10 +354,10 @@ public final class CapIssuer {
 
     private void settleAfterJournal(long ino) {
         if (awaitingJournal.add(ino)) {
-            fs.journal()
-                    .whenAdvanced(() -> fs.reactor().execute(() -> {
+            storage.journal()
+                    .whenAdvanced(() -> reactor.execute(() -> {
                         awaitingJournal.remove(ino);
-                        Inode file = fs.cache().cached(ino);
+                        Inode file = tree.cache().cached(ino);
                         if (file != null) {
                             reevaluate(file);
                         }
@@ -421,7 +431,7 @@ public final class CapIssuer {
      */
     public void revokeForExport(Inode inode) {
         for (Cap cap : inode.caps()) {
-            if ((cap.session.hasExpired() || fs.snapshots().seq() > 1) && cap.held() == PIN) {
+            if ((cap.session.hasExpired() || tree.snapshots().seq() > 1) && cap.held() == PIN) {
                 issueAndSend(cap, PIN | LINK_SHARED);
             }
         }
@@ -445,7 +455,7 @@ public final class CapIssuer {
      * or a quiesce.
      */
     private int forbidden(Cap cap, InodeCapSummary holders) {
-        if (fs.subtrees().isMoving(cap.inode) || fs.subtrees().isOfLaggard(cap)) {
+        if (tree.subtrees().isMoving(cap.inode) || tree.subtrees().isOfLaggard(cap)) {
             return ~PIN;
         }
         // A client that may not buffer moves inline data to the pool, so that the record stops growing.
@@ -507,7 +517,7 @@ public final class CapIssuer {
         Inode inode = cap.inode;
         InodeAttributes a = inode.attributes();
         var state = new ClientCaps.CapState(
-                inode.ino, fs.realms().of(inode), cap.id, cap.seq(), cap.replySeq(), cap.issued(), cap.wanted(), 0);
+                inode.ino, tree.realms().of(inode), cap.id, cap.seq(), cap.replySeq(), cap.issued(), cap.wanted(), 0);
         VisibleXattrs xattrs = VisibleXattrs.of(cap.session, inode, a);
         var attributes = new ClientCaps.CapInodeAttributes(
                 a.owner(),

@@ -2,6 +2,7 @@ package io.spirula.mds.caps;
 
 import static io.spirula.common.message.cephfs.CapBits.*;
 
+import io.spirula.common.env.Clock;
 import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientCapRelease;
 import io.spirula.common.message.cephfs.ClientCaps;
@@ -13,7 +14,9 @@ import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.NamespaceMutator;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.Journal;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -27,7 +30,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param written is called for each flush of writes to a file
  */
-public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSession, Inode> written) {
+public record CapMessageHandler(
+        NamespaceMutator namespace,
+        Journal journal,
+        RankClusterAccess cluster,
+        Clock clock,
+        CapIssuer caps,
+        BiConsumer<MdsSession, Inode> written) {
     private static final int MAX_INLINE_BYTES = 65536;
 
     /**
@@ -124,8 +133,7 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
         if (cap != null && permitted != 0 && !session.hasCompletedFlush(message.tid())) {
             boolean mayChown = (permitted & AUTH_EXCL) != 0;
 
-            Runnable change =
-                    () -> fs.namespace().update(cap.inode, session, now -> take(cap.inode, message, mayChown));
+            Runnable change = () -> namespace.update(cap.inode, session, now -> take(cap.inode, message, mayChown));
             caps.quiesceLocks().watch(cap.inode, change);
 
             session.completeFlush(message.tid());
@@ -137,7 +145,7 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
         session.acknowledge(
                 acknowledgement(ClientCaps.FLUSH_ACK, message), (message.cap().dirty() & AUTH_EXCL) != 0);
         if ((message.flags() & ClientCaps.FLAG_SYNC) != 0) {
-            fs.journal().hurry(fs.journal().newestBatch());
+            journal.hurry(journal.newestBatch());
         }
     }
 
@@ -160,7 +168,7 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
             atime = later(atime, times.atime());
         }
         now.setTimes(new FileTimes(
-                later(old.ctime(), fs.plausible(times.ctime())),
+                later(old.ctime(), InodeAttributes.plausibleTime(clock, times.ctime())),
                 mtime,
                 atime,
                 mayChown ? times.btime() : old.btime(),
@@ -176,7 +184,7 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
         boolean isCurrent = reported.size().truncateSeq() == 0
                 || reported.size().truncateSeq() == now.size().truncateSeq();
         if (now.isFile() && (dirty & ANY_FILE_WRITE) != 0 && isCurrent) {
-            long size = Math.min(reported.size().bytes(), fs.map().maxFileSize());
+            long size = Math.min(reported.size().bytes(), cluster.mdsMap().maxFileSize());
             now.setSize(now.size().withBytes(Math.max(now.size().bytes(), size)));
             InlineData inline = reported.inline();
             if (Long.compareUnsigned(inline.version(), now.inline().version()) > 0) {

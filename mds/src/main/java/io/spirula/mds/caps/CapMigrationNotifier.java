@@ -7,11 +7,18 @@ import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.state.SnapshotTable;
+import io.spirula.mds.state.SubtreeMap;
 import java.util.Deque;
 
 /** Tells clients that their capabilities have migrated between ranks. A migrating capability has only the PIN bit. */
-public record CapMigrationNotifier(RankContext fs, CoherenceServices coherence) {
+public record CapMigrationNotifier(
+        SnapshotTable snapshots,
+        SubtreeMap subtrees,
+        RankClusterAccess cluster,
+        CapIssuer caps,
+        SnapRealmNotifier realms) {
     /**
      * Waits until inodes that are frozen for a migration are idle: no client holds more than PIN, and no operation on
      * their objects is in flight. Removes idle inodes from {@code frozen}, and returns true if none is left. Otherwise
@@ -38,12 +45,11 @@ public record CapMigrationNotifier(RankContext fs, CoherenceServices coherence) 
     public void adopt(Cap cap, int formerRank, long formerId) {
         cap.issueInReply(CapBits.PIN | CapBits.LINK_SHARED);
         cap.makeAuthoritative();
-        cap.session.dependOn(fs.snapshots().changedIn());
-        Bytes realms = coherence.realms().encodedTrace(cap.session, cap.inode);
-        var move =
-                new ClientCaps.CapPeer(formerRank, formerId, (int) fs.subtrees().clock(), realms);
-        coherence.caps().send(cap, ClientCaps.IMPORT, move);
-        coherence.caps().reevaluate(cap.inode);
+        cap.session.dependOn(snapshots.changedIn());
+        Bytes trace = realms.encodedTrace(cap.session, cap.inode);
+        var move = new ClientCaps.CapPeer(formerRank, formerId, (int) subtrees.clock(), trace);
+        caps.send(cap, ClientCaps.IMPORT, move);
+        caps.reevaluate(cap.inode);
     }
 
     /**
@@ -53,7 +59,7 @@ public record CapMigrationNotifier(RankContext fs, CoherenceServices coherence) 
      */
     public void introduce(Cap cap, int rank) {
         var move = new ClientCaps.CapPeer(rank, cap.id, 0, Bytes.EMPTY);
-        cap.session.sendAfterMap(fs.cluster(), export(cap.inode.ino, cap.id, move));
+        cap.session.sendAfterMap(cluster, export(cap.inode.ino, cap.id, move));
         adopt(cap, rank, cap.id);
     }
 

@@ -4,7 +4,9 @@ import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.NamespaceMutator;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.Journal;
 import java.util.stream.Stream;
 
 /**
@@ -12,7 +14,7 @@ import java.util.stream.Stream;
  * the value would survive an MDS failover. So if the client dies, the MDS knows how far to probe for the file's
  * objects. Ceph: client_ranges.
  */
-public record ClientWriteRanges(RankContext fs) {
+public record ClientWriteRanges(NamespaceMutator namespace, Journal journal, RankClusterAccess cluster) {
     private static final long MAX_STEP_BYTES = 1L << 30;
     private static final long LARGE_BYTES = 1024;
 
@@ -32,16 +34,16 @@ public record ClientWriteRanges(RankContext fs) {
         if (!cap.isWritable() || !inode.attributes().isFile()) {
             return false;
         }
-        fs.namespace().beginWrites(inode);
+        namespace.beginWrites(inode);
         long size = Math.max(
                 inode.attributes().size().bytes(),
-                Math.clamp(wanted, 0, fs.map().maxFileSize()));
+                Math.clamp(wanted, 0, cluster.mdsMap().maxFileSize()));
         long period = inode.attributes().layout().periodBytes();
         long limit = Math.ceilDiv(size + 1 + Math.min(size + 1, MAX_STEP_BYTES), period) * period;
         if (limit <= inode.maxSizeOf(cap.session.id)) {
             return false;
         }
-        fs.namespace().change(inode, null);
+        namespace.change(inode, null);
         inode.setLastWriter(cap.session.account);
         inode.setRanges(Stream.concat(others(cap), Stream.of(new Inode.ClientWriteRange(cap.session.id, limit)))
                 .toList());
@@ -53,7 +55,7 @@ public record ClientWriteRanges(RankContext fs) {
      * Without this wait, one client message could make the MDS journal all files of that client at once.
      */
     boolean mustWait(Inode file) {
-        return file.extraBytes() > LARGE_BYTES && fs.journal().isBehind();
+        return file.extraBytes() > LARGE_BYTES && journal.isBehind();
     }
 
     /**
@@ -63,7 +65,7 @@ public record ClientWriteRanges(RankContext fs) {
     void clear(Cap cap) {
         if (cap.inode.maxSizeOf(cap.session.id) != 0) {
             if (!mustWait(cap.inode)) {
-                fs.namespace().save(cap.inode);
+                namespace.save(cap.inode);
             }
             cap.inode.removeRange(cap.session.id);
         }

@@ -2,11 +2,12 @@ package io.spirula.mds.caps;
 
 import static java.util.Objects.requireNonNull;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.ClientLease;
 import io.spirula.common.message.cephfs.LeaseStat;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MemoryLimits;
 import io.spirula.mds.state.RetryException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -43,7 +44,8 @@ public final class DentryLeases {
         }
     }
 
-    private final RankContext fs;
+    private final Reactor reactor;
+    private final MemoryLimits limits;
 
     /** The leased dentries, ordered by the time at which their leases expire. */
     private final SequencedMap<Inode.ParentDentry, LeasedDentry> names = new LinkedHashMap<>();
@@ -51,18 +53,19 @@ public final class DentryLeases {
     private final Set<Inode.ParentDentry> revoking = new LinkedHashSet<>();
     private int lastSeq;
 
-    public DentryLeases(RankContext fs) {
-        this.fs = fs;
+    public DentryLeases(Reactor reactor, MemoryLimits limits) {
+        this.reactor = reactor;
+        this.limits = limits;
     }
 
     public LeaseStat issue(MdsSession session, Inode.ParentDentry name) {
         if (names.size() >= MAX_NAMES
                 || revoking.contains(name)
-                || session.account.leaseCount() >= fs.settings().limits().leasesPerKey()) {
+                || session.account.leaseCount() >= limits.leasesPerKey()) {
             return LeaseStat.NONE;
         }
         LeasedDentry leased = Objects.requireNonNullElseGet(names.get(name), LeasedDentry::new);
-        leased.expiresAtNanos = fs.nanoTime() + DURATION_MS * 1_000_000L;
+        leased.expiresAtNanos = reactor.clock().nanoTime() + DURATION_MS * 1_000_000L;
         if (leased.seqs.put(session, ++lastSeq) == null) {
             session.account.addLeases(1);
             leased.dropClosed();
@@ -133,7 +136,9 @@ public final class DentryLeases {
 
     /** Ends the leases that have expired, and the revoked ones of closed sessions. */
     public void tick() {
-        while (!names.isEmpty() && names.firstEntry().getValue().expiresAtNanos <= fs.nanoTime()) {
+        while (!names.isEmpty()
+                && names.firstEntry().getValue().expiresAtNanos
+                        <= reactor.clock().nanoTime()) {
             end(names.firstEntry().getKey());
         }
         List.copyOf(revoking).forEach(name -> endIfUnused(name, requireNonNull(names.get(name))));
@@ -149,6 +154,6 @@ public final class DentryLeases {
         revoking.remove(name);
         LeasedDentry leased = requireNonNull(names.remove(name));
         leased.seqs.keySet().forEach(session -> session.account.addLeases(-1));
-        leased.waiters.forEach(fs.reactor()::execute);
+        leased.waiters.forEach(reactor::execute);
     }
 }

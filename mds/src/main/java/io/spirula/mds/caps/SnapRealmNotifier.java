@@ -1,6 +1,7 @@
 package io.spirula.mds.caps;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientQuota;
 import io.spirula.common.message.cephfs.ClientSession;
@@ -8,9 +9,10 @@ import io.spirula.common.message.cephfs.ClientSnap;
 import io.spirula.common.message.cephfs.SnapRealm;
 import io.spirula.mds.state.AncestorSearch;
 import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.FairScheduler;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.SnapRealms;
 import io.spirula.mds.state.SnapshotTable;
 import java.time.Instant;
@@ -40,7 +42,8 @@ public final class SnapRealmNotifier {
 
     private record CachedRootSnapTrace(long seq, Instant modified, Bytes plain, Bytes dated) {}
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final FairScheduler scheduler;
     private final Collection<MdsSession> sessions;
     private final SnapTraceBarrier barrier;
     private CachedRootSnapTrace root = new CachedRootSnapTrace(0, Instant.EPOCH, Bytes.EMPTY, Bytes.EMPTY);
@@ -51,10 +54,11 @@ public final class SnapRealmNotifier {
      *
      * @param sessions a view of all sessions
      */
-    public SnapRealmNotifier(RankContext fs, Collection<MdsSession> sessions) {
-        this.fs = fs;
+    public SnapRealmNotifier(FileTree tree, Clock clock, FairScheduler scheduler, Collection<MdsSession> sessions) {
+        this.tree = tree;
+        this.scheduler = scheduler;
         this.sessions = sessions;
-        barrier = new SnapTraceBarrier(fs);
+        barrier = new SnapTraceBarrier(tree.subtrees(), clock);
     }
 
     public SnapTraceBarrier barrier() {
@@ -71,13 +75,13 @@ public final class SnapRealmNotifier {
      * client supports. A null inode stands for the root.
      */
     public Bytes encodedTrace(MdsSession session, @Nullable Inode inode) {
-        long seq = fs.snapshots().seq();
-        Instant modified = fs.snapshots().modified();
-        if (fs.realms().rootOf(inode) != null) {
+        long seq = tree.snapshots().seq();
+        Instant modified = tree.snapshots().modified();
+        if (tree.realms().rootOf(inode) != null) {
             return encode(session, trace(session, inode, false));
         }
         if (root.seq != seq || !root.modified.equals(modified)) {
-            List<SnapRealm> trace = fs.realms().trace(null, false);
+            List<SnapRealm> trace = tree.realms().trace(null, false);
             root = new CachedRootSnapTrace(
                     seq, modified, SnapRealm.TRACE.toBytes(trace), SnapRealm.datedTrace(trace, modified));
         }
@@ -85,7 +89,7 @@ public final class SnapRealmNotifier {
     }
 
     private List<SnapRealm> trace(MdsSession recipient, @Nullable Inode inode, boolean isRepetition) {
-        List<SnapRealm> trace = fs.realms().trace(inode, isRepetition);
+        List<SnapRealm> trace = tree.realms().trace(inode, isRepetition);
         if (inode != null && trace.size() > 1) {
             barrier.record(recipient, inode);
         }
@@ -98,17 +102,17 @@ public final class SnapRealmNotifier {
 
     private Bytes encode(MdsSession session, List<SnapRealm> trace) {
         return isDated(session)
-                ? SnapRealm.datedTrace(trace, fs.snapshots().modified())
+                ? SnapRealm.datedTrace(trace, tree.snapshots().modified())
                 : SnapRealm.TRACE.toBytes(trace);
     }
 
     /** Tells all clients the realms of all their inodes. They may have missed the last messages of a failed daemon. */
     public void announceAll() {
-        var realms = new AncestorSearch(fs.realms()::isRealm);
+        var realms = new AncestorSearch(tree.realms()::isRealm);
         for (MdsSession session : sessions) {
             Map<@Nullable Inode, List<Long>> members = new LinkedHashMap<>();
             for (Cap cap : session.caps().values()) {
-                if (mayWrite(cap) || !fs.realms().isIndependentFile(cap.inode)) {
+                if (mayWrite(cap) || !tree.realms().isIndependentFile(cap.inode)) {
                     members.computeIfAbsent(realms.nearest(cap.inode), realm -> new ArrayList<>())
                             .add(cap.inode.ino);
                 }
@@ -132,14 +136,14 @@ public final class SnapRealmNotifier {
     public void announceSnapshot(int op, SnapshotTable.Snapshot snapshot, Inode directory, boolean wasRealm) {
         // The kernel keeps the snap context of a file until its flushes are acknowledged.
         sessions.forEach(MdsSession::sendAcknowledgementsNext);
-        if (wasRealm != fs.realms().isRealm(directory)) {
+        if (wasRealm != tree.realms().isRealm(directory)) {
             announceSplit(directory);
         }
-        var realms = new AncestorSearch(fs.realms()::isRealm);
+        var realms = new AncestorSearch(tree.realms()::isRealm);
         for (MdsSession session : sessions) {
             Set<Inode> seen = new HashSet<>();
             for (Cap cap : session.caps().values()) {
-                if (mayWrite(cap) && fs.realms().isIndependentFile(cap.inode)) {
+                if (mayWrite(cap) && tree.realms().isIndependentFile(cap.inode)) {
                     announceRealm(cap);
                 }
                 for (Inode at = realms.nearest(cap.inode);
@@ -164,10 +168,10 @@ public final class SnapRealmNotifier {
             return;
         }
         var below = new AncestorSearch(at -> at == top);
-        var realms = new AncestorSearch(fs.realms()::isRealm);
+        var realms = new AncestorSearch(tree.realms()::isRealm);
         Inode realm = realms.nearest(top);
         for (MdsSession session : sessions) {
-            fs.scheduler().spend((long) SCAN_COST_BYTES * session.caps().size());
+            scheduler.spend((long) SCAN_COST_BYTES * session.caps().size());
             List<Long> inodes = new ArrayList<>();
             Set<Long> children = new LinkedHashSet<>();
             Set<Inode> seen = new HashSet<>();
@@ -220,7 +224,8 @@ public final class SnapRealmNotifier {
     private void send(MdsSession session, int op, List<SnapRealm> trace, List<Long> inodes, List<Long> children) {
         if (session.state() != MdsSession.State.EVICTING) {
             long split = op == ClientSnap.SPLIT ? trace.getFirst().ino() : 0;
-            session.dependOn(Math.max(fs.snapshots().changedIn(), fs.namespace().inheritanceChangedIn()));
+            session.dependOn(
+                    Math.max(tree.snapshots().changedIn(), tree.namespace().inheritanceChangedIn()));
             session.send(new ClientSnap(op, split, inodes, children, encode(session, trace)));
             memoryCheck.accept(session);
         }
@@ -236,7 +241,7 @@ public final class SnapRealmNotifier {
 
     /** Sends clients the current usage of each quota whose usage has changed since the last tick. */
     public void tick() {
-        fs.namespace().takeChangedQuotas().forEach(this::announceQuota);
+        tree.namespace().takeChangedQuotas().forEach(this::announceQuota);
         barrier.tick();
     }
 }

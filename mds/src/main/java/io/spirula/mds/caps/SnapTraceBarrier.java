@@ -1,10 +1,11 @@
 package io.spirula.mds.caps;
 
+import io.spirula.common.env.Clock;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.SubtreeMap;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,17 +38,19 @@ public final class SnapTraceBarrier {
         }
     }
 
-    private final RankContext fs;
+    private final SubtreeMap subtrees;
+    private final Clock clock;
     private final Map<MdsSession, Recipient> recipients = new LinkedHashMap<>();
 
-    SnapTraceBarrier(RankContext fs) {
-        this.fs = fs;
+    SnapTraceBarrier(SubtreeMap subtrees, Clock clock) {
+        this.subtrees = subtrees;
+        this.clock = clock;
     }
 
     /** Records that a client gets the snap trace of an inode that is not in the root's realm. */
     void record(MdsSession session, Inode inode) {
         Recipient recipient = recipients.computeIfAbsent(session, _ -> new Recipient());
-        ExportedSubtree subtree = fs.subtrees().self == 0 ? null : fs.subtrees().of(inode);
+        ExportedSubtree subtree = subtrees.self == 0 ? null : subtrees.of(inode);
         if (subtree == null) {
             recipient.hasOtherTraces = true;
         } else if (recipient.subtrees.add(subtree.id)) {
@@ -72,7 +75,7 @@ public final class SnapTraceBarrier {
         recipients.forEach((session, recipient) -> {
             if (frozen.stream().anyMatch(subtree -> concerns(session, subtree))) {
                 concerned.add(session);
-                recipient.flushingSinceNanos = recipient.isFlushing() ? recipient.flushingSinceNanos : fs.nanoTime();
+                recipient.flushingSinceNanos = recipient.isFlushing() ? recipient.flushingSinceNanos : clock.nanoTime();
                 recipient.lastFlush++;
                 if (session.isOpen()) {
                     session.send(ClientSession.of(ClientSession.FLUSHMSG, recipient.lastFlush));
@@ -89,7 +92,7 @@ public final class SnapTraceBarrier {
             return false;
         }
         recipient.lastAnswer = seq;
-        recipient.flushingSinceNanos = fs.nanoTime();
+        recipient.flushingSinceNanos = clock.nanoTime();
         return !recipient.isFlushing();
     }
 

@@ -52,7 +52,6 @@ import io.spirula.mds.rank.RankCommands;
 import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.MemoryLimits;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.MetadataPoolIo;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -295,7 +294,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private Rank newRank(int number) {
         var pools = new ObjecterRadosIo(reactor, services.objecter, counters, this::refused);
         var pool = new MetadataPoolIo(pools, map.metadataPool(), number, this);
-        return new Rank(RankContext.of(env.settings(), reactor, services, pool), beacon, env.hooks(), counters);
+        return new Rank(env.settings(), reactor, services, pool, beacon, env.hooks(), counters);
     }
 
     private Json status() {

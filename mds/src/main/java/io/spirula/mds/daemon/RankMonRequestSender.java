@@ -8,6 +8,7 @@ import io.spirula.common.auth.caps.MdsCaps;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsInfo;
@@ -48,11 +49,13 @@ final class RankMonRequestSender implements RankClusterAccess, OsdMapSource {
     private final MonClient monitors;
     private final ClusterLog log;
     private final AuditLog audit;
+    private final LogRateLimiter logLimit;
     private final Map<RemoveSnaps, Runnable> removals = new LinkedHashMap<>();
     private MdsMap mdsMap = MdsMap.EMPTY;
 
     RankMonRequestSender(Reactor reactor, Messenger messenger, MonClient monitors, ClusterLogClient log) {
         audit = new AuditLog(reactor.clock(), log);
+        logLimit = new LogRateLimiter(reactor.clock());
         this.reactor = reactor;
         this.monitors = monitors;
         this.log = log;
@@ -148,6 +151,11 @@ final class RankMonRequestSender implements RankClusterAccess, OsdMapSource {
     @Override
     public ClusterLog log() {
         return log;
+    }
+
+    @Override
+    public LogRateLimiter logLimit() {
+        return logLimit;
     }
 
     @Override

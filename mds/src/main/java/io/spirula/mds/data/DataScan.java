@@ -2,11 +2,12 @@ package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAllocator;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.RadosIo;
 import io.spirula.mds.store.RadosIo.ObjectLocation;
@@ -70,17 +71,19 @@ public final class DataScan {
 
     private record BacktraceDentry(Inode.ParentDentry link, long version) {}
 
-    private final RankContext fs;
     private final RadosIo pools;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
     private final SortedMap<Long, ScannedFile> files = new TreeMap<>();
     private final Map<Long, BacktraceDentry> names = new HashMap<>();
     private long highest;
     private long listedObjects;
     private int errno;
 
-    public DataScan(RankContext fs) {
-        this.fs = fs;
-        pools = fs.pools();
+    public DataScan(RadosIo pools, RankClusterAccess cluster, Reactor reactor) {
+        this.pools = pools;
+        this.cluster = cluster;
+        this.reactor = reactor;
     }
 
     public SortedMap<Long, ScannedFile> files() {
@@ -111,7 +114,7 @@ public final class DataScan {
         ObjectVisitor visitor = (object, ino, number, done) -> {
             highest = Math.max(highest, InodeAllocator.inFirstRange(ino));
             if (number > 0) {
-                fs.reactor().execute(done);
+                reactor.execute(done);
                 return;
             }
             readBacktrace(object, ino, backtrace -> {
@@ -141,7 +144,7 @@ public final class DataScan {
         ObjectVisitor visitor = (object, ino, number, done) -> {
             listedObjects++;
             if (!wanted.test(ino) || !window.contains(ino)) {
-                fs.reactor().execute(done);
+                reactor.execute(done);
                 return;
             }
             FileLayout where = FileLayout.defaultIn(object.pool()).withNamespace(object.namespace());
@@ -172,7 +175,8 @@ public final class DataScan {
     }
 
     void visitAll(ObjectVisitor visitor, Runnable then) {
-        AsyncForEach.run(1, fs.map().dataPools().iterator(), (pool, done) -> visitPool(pool, visitor, done), then);
+        AsyncForEach.run(
+                1, cluster.mdsMap().dataPools().iterator(), (pool, done) -> visitPool(pool, visitor, done), then);
     }
 
     private void visitPool(long pool, ObjectVisitor visitor, Runnable then) {
@@ -189,7 +193,7 @@ public final class DataScan {
         if (name.matches() && InodeAllocator.isPossible(Long.parseLong(name.group(1), 16))) {
             visitor.visit(object, Long.parseLong(name.group(1), 16), Long.parseLong(name.group(2), 16), done);
         } else {
-            fs.reactor().execute(done);
+            reactor.execute(done);
         }
     }
 
@@ -246,7 +250,7 @@ public final class DataScan {
 
     /** Derives a file's size from the sizes of the objects in its last object set. */
     private void measure(long ino, ScannedFile file, Runnable then) {
-        long most = fs.map().maxFileSize();
+        long most = cluster.mdsMap().maxFileSize();
         long first = file.lastObject - file.lastObject % file.layout.stripeCount();
         BiConsumer<Long, Runnable> stat = (object, done) ->
                 pools.read(FileObjectOps.locate(ino, file.layout, object), RadosOpFactory.STAT, answer -> {

@@ -2,14 +2,18 @@ package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.op.CopyGetChunk;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.InodeCache;
+import io.spirula.mds.state.NamespaceMutator;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.store.OmapTable;
 import io.spirula.mds.store.RadosIo.ObjectLocation;
+import io.spirula.mds.store.RankStorage;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -54,13 +58,26 @@ public final class FileSizeRepair {
         }
     }
 
-    private final RankContext fs;
+    private final InodeCache cache;
+    private final NamespaceMutator namespace;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
     private final DataScan scan;
     private final SortedMap<Long, ObservedFileState> outdated = new TreeMap<>();
 
-    public FileSizeRepair(RankContext fs) {
-        this.fs = fs;
-        scan = new DataScan(fs);
+    public FileSizeRepair(
+            InodeCache cache,
+            NamespaceMutator namespace,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor) {
+        this.cache = cache;
+        this.namespace = namespace;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        scan = new DataScan(storage.pools(), cluster, reactor);
     }
 
     /** Corrects all outdated inodes. {@code then} gets 0, or an errno if the data pools cannot be read. */
@@ -76,7 +93,7 @@ public final class FileSizeRepair {
 
     private void compare(ObjectLocation object, long ino, long number, Runnable done) {
         Bytes key = OmapTable.key(ino);
-        fs.tables().read(Inode.tableOf(ino), List.of(key), records -> {
+        storage.tables().read(Inode.tableOf(ino), List.of(key), records -> {
             Inode file = decodeFile(ino, records.getOrDefault(key, Bytes.EMPTY));
             examine(file, object, number, done, found -> {
                 if (found.isNewer()) {
@@ -113,11 +130,11 @@ public final class FileSizeRepair {
         if (file == null
                 || !object.equals(
                         FileObjectOps.locate(file.ino, file.attributes().layout(), number))) {
-            fs.reactor().execute(done);
+            reactor.execute(done);
             return;
         }
         // Asks for an empty part of a copy, because no other operation tells the truncation.
-        fs.pools().read(object, CopyGetChunk.Cursor.END.read(0), answer -> {
+        storage.pools().read(object, CopyGetChunk.Cursor.END.read(0), answer -> {
             if (scan.succeeded(answer)) {
                 found.accept(evidence(file, number, CopyGetChunk.CODEC.fromBytes(answer.output())));
             }
@@ -133,7 +150,9 @@ public final class FileSizeRepair {
                 .layout()
                 .objectBytes(
                         number,
-                        awaitsTruncation ? size.truncateSize() : fs.map().maxFileSize());
+                        awaitsTruncation
+                                ? size.truncateSize()
+                                : cluster.mdsMap().maxFileSize());
         long end = file.attributes().layout().fileEnd(number, Math.min(object.size(), most));
         return new ObservedFileState(file, end, object.mtime(), object.truncateSequence());
     }
@@ -143,8 +162,8 @@ public final class FileSizeRepair {
             then.accept(scan.errno());
             return;
         }
-        fs.log().warn(outdated.size() + " files are newer than their inodes, and get the sizes of their objects");
-        fs.cache().visit(MAX_INODES_IN_FLIGHT, outdated.values(), e -> e.inode.ino, this::update, () -> then.accept(0));
+        cluster.log().warn(outdated.size() + " files are newer than their inodes, and get the sizes of their objects");
+        cache.visit(MAX_INODES_IN_FLIGHT, outdated.values(), e -> e.inode.ino, this::update, () -> then.accept(0));
     }
 
     /**
@@ -155,7 +174,7 @@ public final class FileSizeRepair {
      */
     private void update(ObservedFileState found, @Nullable Inode cached) {
         Inode file = Objects.requireNonNullElse(cached, found.inode);
-        fs.namespace().update(file, null, now -> {
+        namespace.update(file, null, now -> {
             now.setSize(
                     found.showsTruncation()
                             ? new FileSizeAndTruncation(found.endBytes, found.endBytes, (int) found.truncateSeq)

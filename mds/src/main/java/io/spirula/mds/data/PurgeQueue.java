@@ -1,12 +1,16 @@
 package io.spirula.mds.data;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.NamespaceMutator;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.store.InodeNumberTables;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,7 +47,10 @@ public final class PurgeQueue {
     /** A callback that runs when the queued operations on a set of inodes have finished. */
     private record FlushWaiter(Set<Long> left, Runnable then) {}
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
     private final FileObjectOps objects;
     private final Consumer<Inode> finished;
 
@@ -69,10 +76,14 @@ public final class PurgeQueue {
      *
      * @param finished is called after each operation on an inode
      */
-    public PurgeQueue(RankContext fs, Consumer<Inode> finished) {
-        this.fs = fs;
+    public PurgeQueue(
+            FileTree tree, RankStorage storage, RankClusterAccess cluster, Reactor reactor, Consumer<Inode> finished) {
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
         this.finished = finished;
-        objects = new FileObjectOps(fs.pools(), fs.realms(), this::postpone);
+        objects = new FileObjectOps(storage.pools(), tree.realms(), this::postpone);
     }
 
     /**
@@ -82,7 +93,7 @@ public final class PurgeQueue {
     public void start() {
         started = true;
         InodeNumberTables.visitPurgeQueue(
-                fs.tables(),
+                storage.tables(),
                 (keys, next) -> {
                     keys.forEach(key -> deleted.add(OmapTable.number(key)));
                     next.run();
@@ -99,7 +110,7 @@ public final class PurgeQueue {
             backtraceDueNanos.remove(inode.ino);
             if (!inode.hasObjects() && inode.ranges().isEmpty()) {
                 throttle.refund(inode.ino);
-                fs.namespace().purge(inode);
+                tree.namespace().purge(inode);
                 return;
             }
             deleted.add(inode.ino);
@@ -110,7 +121,7 @@ public final class PurgeQueue {
         } else {
             if (inode.needsBacktrace()) {
                 throttle.charge(inode);
-                backtraceDueNanos.putIfAbsent(inode.ino, fs.nanoTime() + BACKTRACE_DELAY_NANOS);
+                backtraceDueNanos.putIfAbsent(inode.ino, reactor.clock().nanoTime() + BACKTRACE_DELAY_NANOS);
             }
             return;
         }
@@ -122,7 +133,7 @@ public final class PurgeQueue {
         return !inode.hasDataOperation()
                 && !inode.isPurged()
                 && !postponed.contains(inode.ino)
-                && fs.subtrees().serves(inode);
+                && tree.subtrees().serves(inode);
     }
 
     private boolean isAwaited(long ino) {
@@ -154,7 +165,7 @@ public final class PurgeQueue {
         for (long ino = next(); ino != 0; ino = next()) {
             long number = ino;
             if (running.add(number)) {
-                fs.cache().find(number, inode -> begin(number, inode));
+                tree.cache().find(number, inode -> begin(number, inode));
             }
         }
         pumping = false;
@@ -174,7 +185,7 @@ public final class PurgeQueue {
             return deleted.removeFirst();
         }
         Map.Entry<Long, Long> oldest = backtraceDueNanos.firstEntry();
-        boolean due = oldest != null && oldest.getValue() <= fs.nanoTime();
+        boolean due = oldest != null && oldest.getValue() <= reactor.clock().nanoTime();
         return due ? backtraceDueNanos.pollFirstEntry().getKey() : 0;
     }
 
@@ -187,9 +198,9 @@ public final class PurgeQueue {
         inode.beginDataOperation();
         long batch = neededBatch(inode);
         if (inode.truncateFrom() > 0 || inode.attributes().inline().isLeaving()) {
-            fs.journal().hurry(batch);
+            storage.journal().hurry(batch);
         }
-        fs.journal().whenDurable(batch, () -> workOrYield(inode));
+        storage.journal().whenDurable(batch, () -> workOrYield(inode));
     }
 
     /**
@@ -198,7 +209,7 @@ public final class PurgeQueue {
      * loses, and that is then allocated again.
      */
     private long neededBatch(Inode inode) {
-        return Math.max(inode.changedIn(), fs.snapshots().changedIn());
+        return Math.max(inode.changedIn(), tree.snapshots().changedIn());
     }
 
     /**
@@ -211,7 +222,7 @@ public final class PurgeQueue {
             end(inode);
             goOnAfter(inode.ino);
         };
-        if (fs.journal().isDurable(neededBatch(inode)) && throttle.admit(inode)) {
+        if (storage.journal().isDurable(neededBatch(inode)) && throttle.admit(inode)) {
             work(inode, done);
         } else {
             done.run();
@@ -243,7 +254,7 @@ public final class PurgeQueue {
         inode.endDataOperation();
         long ino = inode.ino;
         if (postponed.contains(ino)) {
-            fs.reactor().schedule(RETRY, () -> {
+            reactor.schedule(RETRY, () -> {
                 postponed.remove(ino);
                 deleted.add(ino);
                 pump();
@@ -254,7 +265,7 @@ public final class PurgeQueue {
 
     private void postpone(Inode inode, int errno) {
         if (postponed.isEmpty()) {
-            fs.log()
+            cluster.log()
                     .warn("cannot access the objects of inode " + inode + " in pool "
                             + inode.attributes().layout().pool() + ", and will try again: " + Errno.textOf(errno));
         }
@@ -275,7 +286,7 @@ public final class PurgeQueue {
     }
 
     private void work(Inode inode, Runnable done) {
-        NamespaceMutator namespace = fs.namespace();
+        NamespaceMutator namespace = tree.namespace();
         if (inode.isUnreachable() && !(inode.needsRecovery() && inode.isInSnapshots())) {
             Runnable purge = ifSucceeded(inode, done, () -> namespace.purge(inode));
             if (inode.attributes().isFile()) {
@@ -306,11 +317,12 @@ public final class PurgeQueue {
     }
 
     private void recover(Inode inode, FileObjectOps.ProbedSizeAndMtime probe, List<Inode.ClientWriteRange> abandoned) {
-        fs.namespace().recover(inode, now -> {
+        tree.namespace().recover(inode, now -> {
             if (probe.bytes > now.size().bytes()) {
                 now.setSize(now.size().withBytes(probe.bytes));
-                now.modified(Collections.max(
-                        List.of(fs.plausible(probe.mtime), now.times().mtime())));
+                now.modified(Collections.max(List.of(
+                        InodeAttributes.plausibleTime(reactor.clock(), probe.mtime),
+                        now.times().mtime())));
             }
             if (probe.bytes > 0) {
                 now.setInline(InlineData.NONE); // The client has moved the data to the pool.
@@ -325,9 +337,10 @@ public final class PurgeQueue {
     private void writeBacktrace(Inode inode, Runnable done) {
         List<Inode.ParentDentry> written = inode.links();
         // Only the time orders the backtraces that different ranks write in one epoch.
-        long version = (long) fs.map().epoch() << 32 | fs.now().getEpochSecond();
+        long version =
+                (long) cluster.mdsMap().epoch() << 32 | reactor.clock().now().getEpochSecond();
         objects.writeBacktrace(inode, version, ifSucceeded(inode, done, () -> {
-            fs.namespace().save(inode);
+            tree.namespace().save(inode);
             inode.markHasObjects();
             inode.setNeedsBacktrace(inode.needsBacktrace() && !inode.links().equals(written));
         }));
@@ -349,7 +362,7 @@ public final class PurgeQueue {
             inode.unpin();
             boolean isGood = isCurrent || inode.needsBacktrace() || inode.isDeleted();
             if (!isGood && repairs) {
-                fs.namespace().save(inode);
+                tree.namespace().save(inode);
                 inode.setNeedsBacktrace(true);
                 examine(inode);
             }

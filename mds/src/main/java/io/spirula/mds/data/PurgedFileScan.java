@@ -1,7 +1,9 @@
 package io.spirula.mds.data;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.RadosIo;
 import io.spirula.mds.store.RadosOpFactory;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -17,7 +19,8 @@ import java.util.function.IntConsumer;
  * is missing, although the backtrace was written or the file has a size.
  */
 public final class PurgedFileScan {
-    private final RankContext fs;
+    private final RadosIo pools;
+    private final Reactor reactor;
     private final DataScan scan;
 
     /** The files without their first object, each with whether its backtrace had been written. */
@@ -25,9 +28,10 @@ public final class PurgedFileScan {
 
     private final SortedSet<Long> partlyPurged = new TreeSet<>();
 
-    public PurgedFileScan(RankContext fs) {
-        this.fs = fs;
-        scan = new DataScan(fs);
+    public PurgedFileScan(RadosIo pools, RankClusterAccess cluster, Reactor reactor) {
+        this.pools = pools;
+        this.reactor = reactor;
+        scan = new DataScan(pools, cluster, reactor);
     }
 
     /** Looks for the first object of an inode, and then runs a task asynchronously. */
@@ -36,16 +40,15 @@ public final class PurgedFileScan {
         boolean hasData = inode.attributes().size().bytes() > 0
                 && !inode.attributes().inline().isInline();
         if (!inode.attributes().isFile() || inode.isDeleted() || !hasBacktrace && !hasData) {
-            fs.reactor().execute(then);
+            reactor.execute(then);
             return;
         }
-        fs.pools()
-                .read(FileObjectOps.locate(inode.ino, inode.attributes().layout(), 0), RadosOpFactory.STAT, answer -> {
-                    if (answer.isMissing()) {
-                        suspects.put(inode.ino, hasBacktrace);
-                    }
-                    then.run();
-                });
+        pools.read(FileObjectOps.locate(inode.ino, inode.attributes().layout(), 0), RadosOpFactory.STAT, answer -> {
+            if (answer.isMissing()) {
+                suspects.put(inode.ino, hasBacktrace);
+            }
+            then.run();
+        });
     }
 
     /** Lists the data pools for further objects of the suspect files. {@code then} gets 0 or an errno. */
@@ -56,11 +59,11 @@ public final class PurgedFileScan {
         }
         DataScan.ObjectVisitor visitor = (object, ino, number, done) -> {
             if (!suspects.containsKey(ino)) {
-                fs.reactor().execute(done);
+                reactor.execute(done);
                 return;
             }
             // A listing also has the objects that exist only in snapshots.
-            fs.pools().read(object, RadosOpFactory.STAT, answer -> {
+            pools.read(object, RadosOpFactory.STAT, answer -> {
                 // Without a backtrace yet, the file may simply begin with a hole.
                 if (!answer.isMissing() && Boolean.TRUE.equals(suspects.remove(ino))) {
                     partlyPurged.add(ino);

@@ -1,10 +1,13 @@
 package io.spirula.mds.data;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mds.state.RankContext;
+import io.spirula.common.env.Reactor;
+import io.spirula.mds.state.FileTree;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.InodeNumberTables;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.util.List;
 
 /**
@@ -13,44 +16,50 @@ import java.util.List;
 public final class SnapshotPurge {
     private static final int MAX_INODES_IN_FLIGHT = 256;
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
     private boolean running;
 
-    public SnapshotPurge(RankContext fs) {
-        this.fs = fs;
+    public SnapshotPurge(FileTree tree, RankStorage storage, RankClusterAccess cluster, Reactor reactor) {
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
     }
 
     public void tick() {
-        List<Long> removed = fs.snapshots().removed();
+        List<Long> removed = tree.snapshots().removed();
         if (running || removed.isEmpty()) {
             return;
         }
         running = true;
         Runnable purged = () -> {
-            fs.snapshots().purged(removed);
+            tree.snapshots().purged(removed);
             running = false;
         };
         // The tables learn of the removal first. Otherwise the loss of the journal would revive an empty snapshot.
-        fs.journal().flush(() -> fs.cluster().removeSnapshots(removed, () -> releaseInodes(purged)));
+        storage.journal().flush(() -> cluster.removeSnapshots(removed, () -> releaseInodes(purged)));
     }
 
     private void releaseInodes(Runnable then) {
         InodeNumberTables.visitRetained(
-                fs.tables(),
+                storage.tables(),
                 (keys, next) -> AsyncForEach.run(MAX_INODES_IN_FLIGHT, keys.iterator(), this::release, next),
                 then);
     }
 
     private void release(Bytes key, Runnable done) {
-        fs.cache().find(OmapTable.number(key), inode -> {
-            if (fs.journal().isBehind()) {
-                fs.journal().whenAdvanced(() -> fs.reactor().execute(() -> release(key, done)));
+        tree.cache().find(OmapTable.number(key), inode -> {
+            if (storage.journal().isBehind()) {
+                storage.journal().whenAdvanced(() -> reactor.execute(() -> release(key, done)));
                 return;
             }
             if (inode != null && inode.isPurged()) {
-                fs.namespace().purge(inode);
+                tree.namespace().purge(inode);
             }
-            fs.reactor().execute(done);
+            reactor.execute(done);
         });
     }
 }

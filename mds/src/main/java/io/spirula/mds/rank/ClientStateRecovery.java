@@ -1,5 +1,6 @@
 package io.spirula.mds.rank;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientLease;
@@ -14,10 +15,12 @@ import io.spirula.mds.request.RequestServer;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeCache;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageMemoryEstimator;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.SubtreeMap;
 import io.spirula.mds.store.AsyncForEach;
+import io.spirula.mds.store.Journal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -38,7 +41,10 @@ final class ClientStateRecovery {
 
     private record ReplayedRequest(MdsSession session, ClientRequest request) {}
 
-    private final RankContext fs;
+    private final InodeCache cache;
+    private final SubtreeMap subtrees;
+    private final Journal journal;
+    private final Reactor reactor;
     private final CoherenceServices coherence;
     private final RequestServer server;
     private final SessionMap sessions;
@@ -49,9 +55,19 @@ final class ClientStateRecovery {
     /** The inodes whose reconnected caps have yet to be re-evaluated when the rank becomes active. */
     private final Set<Long> claimed = new LinkedHashSet<>();
 
-    ClientStateRecovery(RankContext fs, CoherenceServices coherence, RequestServer server, SessionMap sessions) {
+    ClientStateRecovery(
+            InodeCache cache,
+            SubtreeMap subtrees,
+            Journal journal,
+            Reactor reactor,
+            CoherenceServices coherence,
+            RequestServer server,
+            SessionMap sessions) {
         this.sessions = sessions;
-        this.fs = fs;
+        this.cache = cache;
+        this.subtrees = subtrees;
+        this.journal = journal;
+        this.reactor = reactor;
         this.coherence = coherence;
         this.server = server;
     }
@@ -76,7 +92,7 @@ final class ClientStateRecovery {
             claims.computeIfAbsent(held.ino(), ino -> new ArrayList<>(1)).add(new CapToRestore(session, held));
         }
         if (!message.more()) {
-            session.open(fs.nanoTime());
+            session.open(reactor.clock().nanoTime());
             session.send(SessionMap.opened(session));
         }
     }
@@ -108,14 +124,13 @@ final class ClientStateRecovery {
      */
     private void repeat(ReplayedRequest replay, Runnable done) {
         server.handle(replay.session, replay.request, () -> {
-            install(fs.cache().cached(replay.request.ino()), false);
-            fs.reactor().execute(done);
+            install(cache.cached(replay.request.ino()), false);
+            reactor.execute(done);
         });
     }
 
     private void installAll(boolean isLastTry, Runnable then) {
-        fs.cache()
-                .visit(4096, List.copyOf(claims.keySet()), ino -> ino, (ino, inode) -> install(inode, isLastTry), then);
+        cache.visit(4096, List.copyOf(claims.keySet()), ino -> ino, (ino, inode) -> install(inode, isLastTry), then);
     }
 
     /**
@@ -133,7 +148,7 @@ final class ClientStateRecovery {
             if (!session.isOpen() || inode.isPurged() || session.caps().containsKey(inode.ino)) {
                 continue;
             }
-            if (AcceptedClientMessage.mayRestore(session, inode, fs.cache())) {
+            if (AcceptedClientMessage.mayRestore(session, inode, cache)) {
                 install(session, inode, claim.held);
                 sessions.evictIfOverdrawn(session);
             } else if (isLastTry) {
@@ -172,19 +187,17 @@ final class ClientStateRecovery {
      * may have migrated.
      */
     void settle() {
-        claimed.stream().map(fs.cache()::cached).filter(Objects::nonNull).forEach(coherence.caps()::resume);
+        claimed.stream().map(cache::cached).filter(Objects::nonNull).forEach(coherence.caps()::resume);
         claimed.clear();
-        if (fs.subtrees().clock() > 0) {
+        if (subtrees.clock() > 0) {
             // These inodes may have left. The capability of an open file stays until its new rank replaces it.
             List<CapToRestore> unused = claims.values().stream()
                     .flatMap(List::stream)
                     .filter(claim -> claim.held.wanted() == 0)
                     .toList();
-            fs.journal()
-                    .sync(() -> unused.stream()
-                            .filter(claim -> !claim.session.caps().containsKey(claim.held.ino()))
-                            .forEach(claim ->
-                                    CapMigrationNotifier.end(claim.session, claim.held.ino(), claim.held.capId())));
+            journal.sync(() -> unused.stream()
+                    .filter(claim -> !claim.session.caps().containsKey(claim.held.ino()))
+                    .forEach(claim -> CapMigrationNotifier.end(claim.session, claim.held.ino(), claim.held.capId())));
         }
         claims.clear();
         replays.clear();

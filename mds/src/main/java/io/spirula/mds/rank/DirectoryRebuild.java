@@ -4,15 +4,17 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Reactor;
 import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.DirectoryCache;
 import io.spirula.mds.state.DirectoryFragment;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
 import io.spirula.mds.state.StatisticsRecount;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,7 +49,9 @@ final class DirectoryRebuild {
 
     private record Link(Inode inode, Inode.ParentDentry dentry) {}
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final Reactor reactor;
     private final DirectoryCache cache;
     private final InodeTableScan tableScan;
     private final BiPredicate<Long, Inode.ParentDentry> isAwaited;
@@ -63,11 +67,18 @@ final class DirectoryRebuild {
      * @param isAwaited tells whether a lost inode may yet be restored under a dentry. These dentries are kept, so that
      *     the names survive a failover
      */
-    DirectoryRebuild(RankContext fs, InodeTableScan tableScan, BiPredicate<Long, Inode.ParentDentry> isAwaited) {
-        this.fs = fs;
+    DirectoryRebuild(
+            FileTree tree,
+            RankStorage storage,
+            Reactor reactor,
+            InodeTableScan tableScan,
+            BiPredicate<Long, Inode.ParentDentry> isAwaited) {
+        this.tree = tree;
+        this.storage = storage;
+        this.reactor = reactor;
         this.tableScan = tableScan;
         this.isAwaited = isAwaited;
-        cache = fs.cache().directories();
+        cache = tree.cache().directories();
     }
 
     /** Reads each fragment of some damaged directories, and then runs a task. */
@@ -125,7 +136,7 @@ final class DirectoryRebuild {
             then.run();
             return;
         }
-        fs.tables()
+        storage.tables()
                 .readAll(
                         fragment.table(),
                         records -> AsyncForEach.run(
@@ -148,7 +159,7 @@ final class DirectoryRebuild {
                     var entry = isConfirmed(directory, key, misplaced.ino(), inode)
                             ? misplaced
                             : new Directory.Entry(0, misplaced.history());
-                    fs.namespace().putEntryIfAbsent(directory, key, entry);
+                    tree.namespace().putEntryIfAbsent(directory, key, entry);
                     done.run();
                 }));
     }
@@ -156,7 +167,7 @@ final class DirectoryRebuild {
     private void rewrite(List<Directory> damaged, Runnable then) {
         visit(
                 damaged,
-                fs.namespace().fragmenter()::rewrite,
+                tree.namespace().fragmenter()::rewrite,
                 (directory, inodes, done) -> AsyncForEach.run(
                         MAX_DENTRIES_IN_FLIGHT,
                         inodes.entrySet().iterator(),
@@ -177,8 +188,8 @@ final class DirectoryRebuild {
                 inode -> attempt(retry -> {
                     if (!isConfirmed(directory, key, ino, inode)) {
                         cache.entry(directory, key, retry);
-                        fs.namespace().removeOutdatedEntry(directory, key, inode);
-                        fs.damage().clear(ino);
+                        tree.namespace().removeOutdatedEntry(directory, key, inode);
+                        tree.damage().clear(ino);
                     }
                     done.run();
                 }));
@@ -191,12 +202,12 @@ final class DirectoryRebuild {
 
     /** Passes an inode to a step, or null if it is unreadable. The cache cannot load one whose directory is lost. */
     private void withInode(long ino, Consumer<@Nullable Inode> step) {
-        Inode cached = fs.cache().cached(ino);
+        Inode cached = tree.cache().cached(ino);
         if (cached != null || tableScan.isMissing(ino)) {
             step.accept(cached);
         } else {
             Bytes number = OmapTable.key(ino);
-            fs.tables()
+            storage.tables()
                     .read(
                             Inode.tableOf(ino),
                             List.of(number),
@@ -231,11 +242,11 @@ final class DirectoryRebuild {
             long named = cache.entry(directory, key, retry).ino();
             boolean isFree = named == 0 || tableScan.isMissing(named);
             if (isFree) {
-                fs.namespace().fragmenter().makeRoom(directory, key, false, retry);
-                fs.namespace().restoreEntry(directory, key, link.inode);
+                tree.namespace().fragmenter().makeRoom(directory, key, false, retry);
+                tree.namespace().restoreEntry(directory, key, link.inode);
             }
             hasConflict |= !isFree && named != ino;
-            Inode newest = Objects.requireNonNullElse(fs.cache().cached(ino), link.inode);
+            Inode newest = Objects.requireNonNullElse(tree.cache().cached(ino), link.inode);
             if ((isFree || named == ino) && newest.links().contains(link.dentry)) {
                 childrenOf(directory.ino).count(link.dentry, newest);
             }
@@ -246,8 +257,8 @@ final class DirectoryRebuild {
     /** Runs a step once the journal has room. The step gets the task that repeats it after a {@link RetryException}. */
     private void attempt(Consumer<Runnable> step) {
         Runnable retry = () -> attempt(step);
-        if (fs.journal().isBehind()) {
-            fs.journal().whenAdvanced(retry);
+        if (storage.journal().isBehind()) {
+            storage.journal().whenAdvanced(retry);
             return;
         }
         try {
@@ -258,6 +269,6 @@ final class DirectoryRebuild {
     }
 
     private Runnable later(Runnable task) {
-        return () -> fs.reactor().execute(task);
+        return () -> reactor.execute(task);
     }
 }

@@ -3,11 +3,12 @@ package io.spirula.mds.rank;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAllocator;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -32,7 +33,8 @@ final class InodeTableScan {
     private static final int MAX_TABLES_IN_FLIGHT = 4;
     private static final int PER_SET = 1024;
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
     private final Set<Long> damaged;
     private final long end;
     private Map<Bytes, Bytes> globals = Map.of();
@@ -43,10 +45,11 @@ final class InodeTableScan {
     /** The number of links that the inodes' records have into each damaged or missing directory. */
     final SortedMap<Long, Long> linkCounts = new TreeMap<>();
 
-    InodeTableScan(RankContext fs, Set<Long> damagedDirectories) {
-        this.fs = fs;
+    InodeTableScan(FileTree tree, RankStorage storage, Set<Long> damagedDirectories) {
+        this.tree = tree;
+        this.storage = storage;
         damaged = damagedDirectories;
-        end = fs.numbers().closeReservations();
+        end = tree.numbers().closeReservations();
     }
 
     /**
@@ -54,7 +57,7 @@ final class InodeTableScan {
      * inode numbers meanwhile.
      */
     void take(Runnable then) {
-        fs.backedUpTables().read(OmapTable.GLOBALS, stored -> {
+        storage.backedUpTables().read(OmapTable.GLOBALS, stored -> {
             globals = stored;
             listTables(() -> read(this::mark, () -> rescue(then)));
         });
@@ -62,8 +65,8 @@ final class InodeTableScan {
 
     /** Makes the tables current, and lists them for {@link #visit}. */
     void listTables(Runnable then) {
-        fs.journal()
-                .flush(() -> fs.tables().ids(OmapTable.Kind.INODES, ids -> {
+        storage.journal()
+                .flush(() -> storage.tables().ids(OmapTable.Kind.INODES, ids -> {
                     tableIds = ids;
                     then.run();
                 }));
@@ -71,8 +74,8 @@ final class InodeTableScan {
 
     /** Stores the inodes again that only the cache has, and makes the second pass. */
     private void rescue(Runnable then) {
-        List<Inode> rescued = fs.cache().select(inode -> isMissing(inode.ino));
-        rescued.forEach(fs.namespace()::save);
+        List<Inode> rescued = tree.cache().select(inode -> isMissing(inode.ino));
+        rescued.forEach(tree.namespace()::save);
         rescued.forEach(this::mark);
         listTables(() -> read(this::countLinks, then));
     }
@@ -115,7 +118,7 @@ final class InodeTableScan {
      */
     void visit(BiConsumer<List<Inode>, Runnable> page, Runnable then) {
         BiConsumer<Long, Runnable> read =
-                (id, done) -> fs.tables().readAll(new OmapTable(OmapTable.Kind.INODES, id), records -> {
+                (id, done) -> storage.tables().readAll(new OmapTable(OmapTable.Kind.INODES, id), records -> {
                     List<Inode> inodes = new ArrayList<>();
                     records.forEach((key, record) -> {
                         try {

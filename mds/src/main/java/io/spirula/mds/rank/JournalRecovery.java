@@ -2,20 +2,25 @@ package io.spirula.mds.rank;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.DamageTable;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.InodeAllocator;
+import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.MetadataFetcher;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.SubtreeMap;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Brings a file system back whose journal is damaged, or that has lost both objects of the globals or the subtrees. It
@@ -33,18 +38,35 @@ final class JournalRecovery {
 
     private static final Duration RETRY = Duration.ofSeconds(30);
 
-    private final Rank rank;
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
+    private final MdsSettings settings;
+    private final SessionMap sessions;
+    private final Function<List<String>, MetadataScrub> newScrub;
     private boolean isRunning;
     private boolean hasEnded;
 
-    JournalRecovery(Rank rank) {
-        this.rank = rank;
-        fs = rank.fs;
+    JournalRecovery(
+            FileTree tree,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            MdsSettings settings,
+            SessionMap sessions,
+            Function<List<String>, MetadataScrub> newScrub) {
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        this.settings = settings;
+        this.sessions = sessions;
+        this.newScrub = newScrub;
     }
 
     boolean isPermitted() {
-        return fs.settings().skipsCorruptEvents() && fs.map().in().equals(Set.of(0));
+        return settings.skipsCorruptEvents() && cluster.mdsMap().in().equals(Set.of(0));
     }
 
     boolean isRunning() {
@@ -58,7 +80,7 @@ final class JournalRecovery {
 
     /** Returns whether this rank may write a key of the globals again that it has only read. */
     boolean ownsGlobal(Bytes key) {
-        return rank.number() == 0 && !InodeAllocator.isKeyOfHigherRank(key) && !MetadataFetcher.isBound(key);
+        return tree.subtrees().self == 0 && !InodeAllocator.isKeyOfHigherRank(key) && !MetadataFetcher.isBound(key);
     }
 
     /**
@@ -72,7 +94,7 @@ final class JournalRecovery {
             if (!mayBeNew && !isRunning) {
                 throw new MalformedInput("it is lost, and so is its backup");
             }
-            fs.journal().put(table, CREATED, Bytes.EMPTY);
+            storage.journal().put(table, CREATED, Bytes.EMPTY);
         }
     }
 
@@ -84,21 +106,22 @@ final class JournalRecovery {
      */
     void takeOverJournal(boolean isNew, Runnable then) {
         if (isPermitted()) {
-            fs.journal().salvage(damage -> {
+            storage.journal().salvage(damage -> {
                 begin(damage);
-                Runnable dissolve = () -> fs.journal().dissolveHigherRanks(Set.of(), true, () -> resume(then));
-                inspectRest(isNew, isNew ? () -> fs.journal().sync(dissolve) : () -> resume(then));
+                Runnable dissolve = () -> storage.journal().dissolveHigherRanks(Set.of(), true, () -> resume(then));
+                inspectRest(isNew, isNew ? () -> storage.journal().sync(dissolve) : () -> resume(then));
             });
         } else {
-            fs.journal().catchUp(() -> fs.journal().takeOver(rank.number() == 0 ? () -> resume(then) : then));
+            storage.journal()
+                    .catchUp(() -> storage.journal().takeOver(tree.subtrees().self == 0 ? () -> resume(then) : then));
         }
     }
 
     private void inspectRest(boolean isNew, Runnable then) {
-        fs.journal().inspectHigherRanks(fs.map().stopped(), ofOthers -> {
+        storage.journal().inspectHigherRanks(cluster.mdsMap().stopped(), ofOthers -> {
             List<String> damage = new ArrayList<>(ofOthers);
-            fs.backedUpTables().read(OmapTable.GLOBALS, globals -> {
-                fs.backedUpTables().read(fs.subtrees().table, subtrees -> {
+            storage.backedUpTables().read(OmapTable.GLOBALS, globals -> {
+                storage.backedUpTables().read(tree.subtrees().table, subtrees -> {
                     if (!isNew && !(globals.containsKey(CREATED) && subtrees.containsKey(CREATED))) {
                         damage.add("the globals or the subtrees are lost");
                     } else if (!isNew && SubtreeMap.listsSubtrees(subtrees)) {
@@ -114,21 +137,24 @@ final class JournalRecovery {
     /** Journals that a recovery has to run, unless the list of damage is empty. */
     void begin(List<String> damage) {
         if (!damage.isEmpty()) {
-            damage.forEach(what -> fs.log().error("recovery of " + fs.map().name() + ": " + what));
-            fs.journal().put(OmapTable.GLOBALS, UNFINISHED, Bytes.EMPTY);
+            damage.forEach(what ->
+                    cluster.log().error("recovery of " + cluster.mdsMap().name() + ": " + what));
+            storage.journal().put(OmapTable.GLOBALS, UNFINISHED, Bytes.EMPTY);
             isRunning = true;
         }
     }
 
     private void resume(Runnable then) {
-        fs.backedUpTables().read(OmapTable.GLOBALS, globals -> {
+        storage.backedUpTables().read(OmapTable.GLOBALS, globals -> {
             isRunning = globals.containsKey(UNFINISHED);
             if (!isRunning) {
                 then.run();
                 return;
             }
-            fs.journal().drop(fs.subtrees().table);
-            fs.journal().flush(() -> fs.journal().dissolveHigherRanks(fs.map().stopped(), true, then));
+            storage.journal().drop(tree.subtrees().table);
+            storage.journal()
+                    .flush(() -> storage.journal()
+                            .dissolveHigherRanks(cluster.mdsMap().stopped(), true, then));
         });
     }
 
@@ -136,31 +162,33 @@ final class JournalRecovery {
     void repair(Runnable then) {
         AsyncForEach.run(
                 8,
-                rank.sessions.all().iterator(),
-                (session, done) -> rank.sessions.evict(session, "because changes that it knows may be lost", done),
+                sessions.all().iterator(),
+                (session, done) -> sessions.evict(session, "because changes that it knows may be lost", done),
                 () -> {
-                    fs.log().info("recovery of " + fs.map().name() + ": comparing the data pools with the inodes");
-                    LeftoverObjectScan.avoid(fs, () -> repairTree(then));
+                    cluster.log()
+                            .info("recovery of " + cluster.mdsMap().name()
+                                    + ": comparing the data pools with the inodes");
+                    new LeftoverObjectScan(tree, storage, cluster, reactor).avoid(() -> repairTree(then));
                 });
     }
 
     private void repairTree(Runnable then) {
-        fs.log().info("recovery of " + fs.map().name() + ": comparing the inodes with the directories");
-        new LostUpdateRepair(rank).run(errno -> {
+        cluster.log().info("recovery of " + cluster.mdsMap().name() + ": comparing the inodes with the directories");
+        new LostUpdateRepair(tree.cache(), tree.namespace(), storage, cluster, reactor, newScrub).run(errno -> {
             if (errno != 0) {
-                fs.log().warn("cannot read the data pools, and will try again: " + Errno.textOf(errno));
-                fs.reactor().schedule(RETRY, () -> repairTree(then));
+                cluster.log().warn("cannot read the data pools, and will try again: " + Errno.textOf(errno));
+                reactor.schedule(RETRY, () -> repairTree(then));
                 return;
             }
             isRunning = false;
             hasEnded = true;
-            fs.journal().remove(OmapTable.GLOBALS, UNFINISHED);
-            fs.damage()
+            storage.journal().remove(OmapTable.GLOBALS, UNFINISHED);
+            tree.damage()
                     .report(
                             FilePath.ROOT_INO,
                             DamageTable.Kind.DIRECTORY,
                             "a recovery has ended, and recent changes may be lost: see the cluster log");
-            fs.journal().flush(then);
+            storage.journal().flush(then);
         });
     }
 }

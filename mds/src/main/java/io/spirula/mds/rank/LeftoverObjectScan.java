@@ -1,13 +1,16 @@
 package io.spirula.mds.rank;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.data.DataScan;
 import io.spirula.mds.data.FileSizeRepair;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAllocator;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.SnapshotTable;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.time.Duration;
 
 /**
@@ -23,28 +26,41 @@ final class LeftoverObjectScan {
      */
     private static final long SNAPSHOTS_PER_SECOND = 1024;
 
-    private LeftoverObjectScan() {}
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
 
-    static void avoid(RankContext fs, Runnable then) {
-        var scan = new DataScan(fs);
+    LeftoverObjectScan(FileTree tree, RankStorage storage, RankClusterAccess cluster, Reactor reactor) {
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+    }
+
+    void avoid(Runnable then) {
+        var scan = new DataScan(storage.pools(), cluster, reactor);
         scan.findHighest(errno -> {
             if (errno != 0) {
-                retry(fs, errno, () -> avoid(fs, then));
+                retry(errno, () -> avoid(then));
                 return;
             }
-            fs.tables().ids(OmapTable.Kind.INODES, tables -> {
+            storage.tables().ids(OmapTable.Kind.INODES, tables -> {
                 long highest = tables.stream()
                         .mapToLong(Inode::lastIn)
                         .filter(InodeAllocator::isPossible)
                         .map(InodeAllocator::inFirstRange)
                         .reduce(scan.highest(), Math::max);
                 if (highest > 0) {
-                    fs.numbers().skipPast(highest);
-                    fs.snapshots().skipPast(fs.now().getEpochSecond() * SNAPSHOTS_PER_SECOND * SnapshotTable.SEQ_STEP);
-                    fs.log()
-                            .info("the pools of " + fs.map().name()
+                    tree.numbers().skipPast(highest);
+                    tree.snapshots()
+                            .skipPast(reactor.clock().now().getEpochSecond()
+                                    * SNAPSHOTS_PER_SECOND
+                                    * SnapshotTable.SEQ_STEP);
+                    cluster.log()
+                            .info("the pools of " + cluster.mdsMap().name()
                                     + " have files already: the command 'data scan' adds those that the tree lacks");
-                    correct(fs, then);
+                    correct(then);
                 } else {
                     then.run();
                 }
@@ -52,18 +68,18 @@ final class LeftoverObjectScan {
         });
     }
 
-    private static void correct(RankContext fs, Runnable then) {
-        new FileSizeRepair(fs).correct(errno -> {
+    private void correct(Runnable then) {
+        new FileSizeRepair(tree.cache(), tree.namespace(), storage, cluster, reactor).correct(errno -> {
             if (errno == 0) {
-                fs.journal().flush(then);
+                storage.journal().flush(then);
             } else {
-                retry(fs, errno, () -> correct(fs, then));
+                retry(errno, () -> correct(then));
             }
         });
     }
 
-    private static void retry(RankContext fs, int errno, Runnable task) {
-        fs.log().warn("cannot read the data pools, and will try again: " + Errno.textOf(errno));
-        fs.reactor().schedule(RETRY, task);
+    private void retry(int errno, Runnable task) {
+        cluster.log().warn("cannot read the data pools, and will try again: " + Errno.textOf(errno));
+        reactor.schedule(RETRY, task);
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileSizeAndTruncation;
 import io.spirula.common.message.cephfs.FileTimes;
@@ -13,13 +14,16 @@ import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.data.DataScan;
 import io.spirula.mds.data.InodeNumberWindow;
 import io.spirula.mds.state.Directory;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MemoryLimits;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.RetryException;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.OmapTable;
 import io.spirula.mds.store.RadosIo;
+import io.spirula.mds.store.RankStorage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -49,7 +53,10 @@ final class LostInodeRecovery {
     private static final int DIRECTORY_MODE = ModeAndOwner.DIRECTORY | 0x1c0;
     private static final int MAX_LOGGED = 100;
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
     private final CapIssuer caps;
     private final MetadataScrub scrub;
     private final UnfinishedRepairFlag mark;
@@ -78,15 +85,26 @@ final class LostInodeRecovery {
     /** Whether two inodes have claimed one name in the last round, which has left one of them without a dentry. */
     boolean hadConflict;
 
-    LostInodeRecovery(RankContext fs, CapIssuer caps, MetadataScrub scrub, UnfinishedRepairFlag mark) {
+    LostInodeRecovery(
+            FileTree tree,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            MemoryLimits limits,
+            CapIssuer caps,
+            MetadataScrub scrub,
+            UnfinishedRepairFlag mark) {
         this.mark = mark;
-        this.fs = fs;
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
         this.caps = caps;
         this.scrub = scrub;
-        data = new DataScan(fs);
-        window = new InodeNumberWindow(fs.settings().limits().lostFilesPerPass());
-        tableScan = new InodeTableScan(fs, Set.of());
-        rebuild = new DirectoryRebuild(fs, tableScan, this::isAwaited);
+        data = new DataScan(storage.pools(), cluster, reactor);
+        window = new InodeNumberWindow(limits.lostFilesPerPass());
+        tableScan = new InodeTableScan(tree, storage, Set.of());
+        rebuild = new DirectoryRebuild(tree, storage, reactor, tableScan, this::isAwaited);
     }
 
     /**
@@ -98,8 +116,8 @@ final class LostInodeRecovery {
      */
     void round(boolean scansData, IntConsumer then) {
         List<Inode> damaged = List.copyOf(scrub.damaged.values());
-        tableScan = new InodeTableScan(fs, Set.copyOf(scrub.damaged.keySet()));
-        rebuild = new DirectoryRebuild(fs, tableScan, this::isAwaited);
+        tableScan = new InodeTableScan(tree, storage, Set.copyOf(scrub.damaged.keySet()));
+        rebuild = new DirectoryRebuild(tree, storage, reactor, tableScan, this::isAwaited);
         IntConsumer repair = errno -> {
             if (errno == 0) {
                 repair(damaged, () -> then.accept(0));
@@ -134,7 +152,8 @@ final class LostInodeRecovery {
         rebuild.run(all, () -> {
             hadConflict = rebuild.hasConflict;
             if (tableScan.isMissing(FilePath.ROOT_INO)) {
-                finish(fs.createRoot());
+                finish(tree.namespace()
+                        .createRoot(cluster.defaultLayout(), reactor.clock().now()));
             }
             damaged.forEach(inode -> scrub.repaired(inode, rebuild.childrenOf(inode.ino)));
             sweep(() -> {
@@ -185,7 +204,7 @@ final class LostInodeRecovery {
      * directories that are none of their fragments. {@code then} gets 0 or an errno.
      */
     private void findLostDirectories(IntConsumer then) {
-        orphaned.values().forEach(fs.cache().directories()::forget);
+        orphaned.values().forEach(tree.cache().directories()::forget);
         orphaned.clear();
         Map<Long, List<Integer>> hashes = new TreeMap<>();
         BiConsumer<List<RadosIo.ObjectLocation>, Runnable> page = (objects, next) -> {
@@ -194,12 +213,12 @@ final class LostInodeRecovery {
                 if (table != null && tableScan.isMissing(table.id())) {
                     hashes.computeIfAbsent(table.id(), _ -> new ArrayList<>()).add(table.firstHash());
                 } else if (table != null && isStray(table)) {
-                    fs.journal().drop(table);
+                    storage.journal().drop(table);
                 }
             }
             next.run();
         };
-        fs.pools().list(fs.poolId(), page, result -> {
+        storage.pools().list(storage.metadataPoolId(), page, result -> {
             hashes.forEach((ino, firstHashes) -> orphaned.put(ino, Directory.ofLostInode(ino, firstHashes)));
             then.accept(-result);
         });
@@ -242,7 +261,7 @@ final class LostInodeRecovery {
         Stream.concat(List.copyOf(directories).stream(), files).forEach(this::addWithAncestors);
         names.forEach((ino, name) -> {
             if (!pending.contains(ino) && dropped++ < MAX_LOGGED) {
-                fs.log()
+                cluster.log()
                         .warn("scrub has removed the name "
                                 + CommandInvocation.shown(name.name().utf8()) + " from the directory 0x"
                                 + Long.toHexString(name.directory()) + ", because nothing is left of its inode");
@@ -275,10 +294,10 @@ final class LostInodeRecovery {
         AsyncForEach.run(
                 MAX_INODES_IN_FLIGHT,
                 ready.iterator(),
-                (ino, done) -> restore(ino, () -> fs.reactor().execute(done)),
+                (ino, done) -> restore(ino, () -> reactor.execute(done)),
                 () -> {
                     boolean goesOn = pending.size() < before || scrub.damaged.isEmpty() && giveUpNames();
-                    fs.reactor().execute(goesOn ? () -> sweep(then) : then);
+                    reactor.execute(goesOn ? () -> sweep(then) : then);
                 });
     }
 
@@ -298,8 +317,8 @@ final class LostInodeRecovery {
     }
 
     private void restore(long ino, Runnable done) {
-        if (fs.journal().isBehind()) {
-            fs.journal().whenAdvanced(() -> restore(ino, done));
+        if (storage.journal().isBehind()) {
+            storage.journal().whenAdvanced(() -> restore(ino, done));
             return;
         }
         Inode.ParentDentry link = nameOf(ino);
@@ -308,11 +327,11 @@ final class LostInodeRecovery {
             if (parent != null && isReady(parent, name, ino, retry)) {
                 Inode inode = add(parent, freeName(parent, name, ino, retry), ino, attributesOf(ino));
                 finish(inode);
-                fs.namespace().addToAllSnapshots(inode);
+                tree.namespace().addToAllSnapshots(inode);
             }
             done.run();
         };
-        fs.cache().find(ino, present -> {
+        tree.cache().find(ino, present -> {
             if (present != null) {
                 pending.remove(ino); // It has been stored again during the scan of the tables.
                 names.remove(ino);
@@ -338,7 +357,7 @@ final class LostInodeRecovery {
     }
 
     private long find(Inode directory, Bytes name, Runnable retry) {
-        return fs.cache().directories().find(directory, name, InodeStat.HEAD, retry);
+        return tree.cache().directories().find(directory, name, InodeStat.HEAD, retry);
     }
 
     /**
@@ -355,9 +374,9 @@ final class LostInodeRecovery {
             name = Bytes.concat(List.of(wanted.slice(0, Math.min(wanted.size(), 200)), suffix));
             taken = find(parent, name, retry);
         }
-        fs.namespace().fragmenter().makeRoom(parent.directory(), Directory.keyOf(name), false, retry);
+        tree.namespace().fragmenter().makeRoom(parent.directory(), Directory.keyOf(name), false, retry);
         if (parent.directory().isDamaged()) { // One of the reads has revealed that.
-            fs.reactor().execute(retry);
+            reactor.execute(retry);
             throw new RetryException();
         }
         return name;
@@ -379,13 +398,15 @@ final class LostInodeRecovery {
                 });
             } else {
                 Bytes name = freeName(root, LOST_AND_FOUND, 0, retry);
-                step.accept(add(root, name, fs.numbers().allocate(retry), newDirectory()), retry);
+                step.accept(add(root, name, tree.numbers().allocate(retry), newDirectory()), retry);
             }
         });
     }
 
     private InodeAttributes newDirectory() {
-        return new InodeAttributes(new ModeAndOwner(DIRECTORY_MODE, 0, 0), FileTimes.at(fs.now()));
+        return new InodeAttributes(
+                new ModeAndOwner(DIRECTORY_MODE, 0, 0),
+                FileTimes.at(reactor.clock().now()));
     }
 
     private InodeAttributes attributesOf(long ino) {
@@ -397,7 +418,7 @@ final class LostInodeRecovery {
         attributes.setLayout(file.layout());
         // The OSDs cut off a write whose sequence number is below that of the object's last truncation. That number is
         // lost, so this one is made of the time.
-        int truncateSeq = Math.clamp(fs.now().getEpochSecond() - (1L << 30), 1 << 20, Integer.MAX_VALUE);
+        int truncateSeq = Math.clamp(reactor.clock().now().getEpochSecond() - (1L << 30), 1 << 20, Integer.MAX_VALUE);
         attributes.setSize(new FileSizeAndTruncation(file.bytes(), file.bytes(), truncateSeq));
         return attributes;
     }
@@ -405,11 +426,11 @@ final class LostInodeRecovery {
     /** Creates a restored inode, and links it under a name that {@link #freeName} has returned in the same task. */
     private Inode add(Inode parent, Bytes name, long ino, InodeAttributes attributes) {
         if (find(parent, name, () -> {}) == ino) {
-            fs.namespace().setEntry(parent.directory(), Directory.keyOf(name), 0);
-            fs.namespace().update(parent, null, now -> now.addFiles(-1));
+            tree.namespace().setEntry(parent.directory(), Directory.keyOf(name), 0);
+            tree.namespace().update(parent, null, now -> now.addFiles(-1));
         }
-        Inode inode = fs.namespace().create(ino, attributes, null);
-        fs.namespace().link(parent, name, inode, fs.now(), null);
+        Inode inode = tree.namespace().create(ino, attributes, null);
+        tree.namespace().link(parent, name, inode, reactor.clock().now(), null);
         if (attributes.isFile()) {
             inode.markHasObjects();
         }
@@ -424,11 +445,11 @@ final class LostInodeRecovery {
         data.files().remove(inode.ino);
         directories.remove(inode.ino);
         tableScan.mark(inode);
-        fs.damage().clear(inode.ino);
+        tree.damage().clear(inode.ino);
         if (inode.attributes().isDirectory()) {
-            fs.namespace().adopt(inode, requireNonNull(orphaned.remove(inode.ino)));
+            tree.namespace().adopt(inode, requireNonNull(orphaned.remove(inode.ino)));
             scrub.reopen(inode, rebuild.childrenOf(inode.ino));
-            fs.cache().forgetFailures();
+            tree.cache().forgetFailures();
         }
         restored++;
     }

@@ -3,16 +3,20 @@ package io.spirula.mds.rank;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.data.PurgedFileScan;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.InodeCache;
+import io.spirula.mds.state.NamespaceMutator;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.RetryException;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.InodeNumberTables;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -25,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +50,12 @@ final class LostUpdateRepair {
     private static final int MAX_KEPT_NAME_BYTES = 200;
     private static final List<String> REPAIR = List.of("recursive", "repair");
 
-    private final Rank rank;
-    private final RankContext fs;
+    private final InodeCache cache;
+    private final NamespaceMutator namespace;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
+    private final Function<List<String>, MetadataScrub> newScrub;
 
     /** The directories that the next scrub rebuilds. */
     private final SortedSet<Long> directories = new TreeSet<>();
@@ -62,14 +71,24 @@ final class LostUpdateRepair {
     /** The parent of each directory whose ancestors cannot be loaded. */
     private final SortedMap<Long, Long> detached = new TreeMap<>();
 
-    LostUpdateRepair(Rank rank) {
-        this.rank = rank;
-        fs = rank.fs;
+    LostUpdateRepair(
+            InodeCache cache,
+            NamespaceMutator namespace,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            Function<List<String>, MetadataScrub> newScrub) {
+        this.cache = cache;
+        this.namespace = namespace;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        this.newScrub = newScrub;
     }
 
     /** Runs the repair, which may be repeated. {@code then} gets 0, or an errno if the data pools cannot be read. */
     void run(IntConsumer then) {
-        var files = new PurgedFileScan(fs);
+        var files = new PurgedFileScan(storage.pools(), cluster, reactor);
         BiConsumer<Inode, Runnable> check =
                 (inode, done) -> requeue(inode, () -> checkLinks(inode, () -> files.check(inode, done)));
         visitInodes(
@@ -87,13 +106,13 @@ final class LostUpdateRepair {
 
     private void visitInodes(BiConsumer<Inode, Runnable> visitor, Runnable then) {
         BiConsumer<Long, Runnable> visitTable =
-                (id, done) -> fs.tables().readAll(new OmapTable(OmapTable.Kind.INODES, id), records -> {
+                (id, done) -> storage.tables().readAll(new OmapTable(OmapTable.Kind.INODES, id), records -> {
                     List<Inode> inodes = new ArrayList<>();
                     records.forEach((key, record) -> decode(key, record, inodes::add));
                     AsyncForEach.run(MAX_INODES_IN_FLIGHT, inodes.iterator(), visitor, done);
                 });
-        fs.journal()
-                .flush(() -> fs.tables()
+        storage.journal()
+                .flush(() -> storage.tables()
                         .ids(OmapTable.Kind.INODES, ids -> AsyncForEach.run(1, ids.iterator(), visitTable, then)));
     }
 
@@ -107,14 +126,14 @@ final class LostUpdateRepair {
 
     /** Adds an inode to the purge queue or to the retained inodes again, because a lost batch may have had its key. */
     private void requeue(Inode inode, Runnable then) {
-        if (fs.journal().isBehind()) {
-            fs.journal().whenAdvanced(() -> requeue(inode, then));
+        if (storage.journal().isBehind()) {
+            storage.journal().whenAdvanced(() -> requeue(inode, then));
             return;
         }
         if (inode.belongsInPurgeQueue()) {
-            fs.journal().put(InodeNumberTables.purgeQueueOf(inode.ino), OmapTable.key(inode.ino), Bytes.EMPTY);
+            storage.journal().put(InodeNumberTables.purgeQueueOf(inode.ino), OmapTable.key(inode.ino), Bytes.EMPTY);
         } else if (inode.isPurged()) {
-            InodeNumberTables.retain(fs.journal(), inode.ino);
+            InodeNumberTables.retain(storage.journal(), inode.ino);
         }
         then.run();
     }
@@ -136,7 +155,7 @@ final class LostUpdateRepair {
      */
     private void readDentry(Inode inode, Inode.ParentDentry link, Consumer<Long> then) {
         Runnable retry = () -> readDentry(inode, link, then);
-        fs.cache().find(link.directory(), parent -> {
+        cache.find(link.directory(), parent -> {
             if (parent == null && inode.attributes().isDirectory()) {
                 detached.put(inode.ino, link.directory());
             } else if (parent != null && parent.isDeleted()) {
@@ -146,8 +165,8 @@ final class LostUpdateRepair {
             try {
                 long ino = parent == null || parent.isDeleted()
                         ? 0
-                        : fs.cache().directories().find(parent, link.name(), InodeStat.HEAD, retry);
-                fs.reactor().execute(() -> then.accept(ino));
+                        : cache.directories().find(parent, link.name(), InodeStat.HEAD, retry);
+                reactor.execute(() -> then.accept(ino));
             } catch (RetryException e) {
                 // The read repeats the lookup.
             }
@@ -161,28 +180,28 @@ final class LostUpdateRepair {
                 inode.links().forEach(link -> directories.add(link.directory()));
                 action.accept(inode);
             }
-            fs.journal().sync(done);
+            storage.journal().sync(done);
         });
         AsyncForEach.run(
                 MAX_INODES_IN_FLIGHT,
                 numbers.iterator(),
                 step,
-                () -> fs.journal().sync(then));
+                () -> storage.journal().sync(then));
     }
 
     private void withInode(long ino, Consumer<@Nullable Inode> then) {
         Bytes key = OmapTable.key(ino);
-        Consumer<Map<Bytes, Bytes>> find = records -> fs.cache().find(ino, cached -> {
+        Consumer<Map<Bytes, Bytes>> find = records -> cache.find(ino, cached -> {
             List<Inode> stored = new ArrayList<>();
             decode(key, records.getOrDefault(key, Bytes.EMPTY), stored::add);
             then.accept(cached != null || stored.isEmpty() ? cached : stored.getFirst());
         });
-        fs.tables().read(Inode.tableOf(ino), List.of(key), find);
+        storage.tables().read(Inode.tableOf(ino), List.of(key), find);
     }
 
     private void delete(Inode file) {
         report(file, "is removed, because none of its objects exists: it was deleted, or had no data yet");
-        fs.namespace().replaceLinks(file, List.of());
+        namespace.replaceLinks(file, List.of());
     }
 
     private void markPartial(Inode file) {
@@ -199,23 +218,23 @@ final class LostUpdateRepair {
             var next = new Inode.ParentDentry(link.directory(), renamed);
             links.add(name.utf8().endsWith(suffix.utf8()) || links.contains(next) ? link : next);
         }
-        fs.namespace().replaceLinks(inode, links);
+        namespace.replaceLinks(inode, links);
     }
 
     private void report(Inode inode, String what) {
         String name = inode.parent() != null
                 ? inode.path()
                 : inode.links().getFirst().name().utf8();
-        fs.log().warn("recovery: " + CommandInvocation.shown(name) + " (" + inode + ") " + what);
+        cluster.log().warn("recovery: " + CommandInvocation.shown(name) + " (" + inode + ") " + what);
     }
 
     private void scrub(List<String> options, Runnable then, IntConsumer failed) {
-        var scrub = new MetadataScrub(rank, options);
+        var scrub = newScrub.apply(options);
         BiConsumer<Long, Runnable> mark = (ino, done) -> scrub.withDirectory(ino, (directory, _) -> {
             if (directory != null) {
                 scrub.markDamaged(directory, "disagrees with an inode");
             }
-            fs.reactor().execute(done);
+            reactor.execute(done);
         });
         Runnable start = () -> scrub.start(List.of(), FilePath.ROOT_INO, summary -> {
             directories.clear();
@@ -240,7 +259,7 @@ final class LostUpdateRepair {
         unnamed.clear();
         stranded.clear();
         detached.clear();
-        visitInodes((inode, done) -> checkLinks(inode, () -> fs.reactor().execute(done)), () -> {
+        visitInodes((inode, done) -> checkLinks(inode, () -> reactor.execute(done)), () -> {
             strandCycles();
             if (!stranded.isEmpty()) {
                 moveStranded(then);
@@ -272,7 +291,7 @@ final class LostUpdateRepair {
     }
 
     private void moveStranded(IntConsumer then) {
-        new MetadataScrub(rank, REPAIR).salvage.withLostAndFound((target, _) -> {
+        newScrub.apply(REPAIR).salvage.withLostAndFound((target, _) -> {
             if (target == null) {
                 then.accept(Errno.EIO);
                 return;
@@ -281,7 +300,7 @@ final class LostUpdateRepair {
             directories.add(target.ino);
             change(stranded, inode -> move(inode, target), () -> {
                 target.unpin();
-                fs.cache().forgetFailures();
+                cache.forgetFailures();
                 scrub(REPAIR, () -> nameAll(then), then);
             });
         });
@@ -295,6 +314,6 @@ final class LostUpdateRepair {
                 .map(link -> isDirectory || deletedDirectories.contains(link.directory()) ? found : link)
                 .distinct()
                 .toList();
-        fs.namespace().replaceLinks(inode, links);
+        namespace.replaceLinks(inode, links);
     }
 }

@@ -1,12 +1,12 @@
 package io.spirula.mds.rank;
 
+import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.pool.PgPool;
-import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.HealthChecks;
 import io.spirula.common.message.mon.MdsHealthMetric;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.MonitoredRadosIo;
 import io.spirula.mds.store.MonitoredRadosIo.PendingCall;
 import java.time.Duration;
 import java.util.List;
@@ -22,21 +22,29 @@ final class MetadataIoHealth {
 
     private static final int MAX_NAMED_OBJECTS = 10;
 
-    private MetadataIoHealth() {}
+    private final MonitoredRadosIo pools;
+    private final RankClusterAccess cluster;
+    private final Clock clock;
 
-    static void check(RankContext fs, Consumer<MdsHealthMetric> metrics) {
-        List<PendingCall> slow = fs.pools().pending().stream()
-                .filter(call -> ageOf(fs, call).compareTo(limitOf(fs, call)) > 0)
+    MetadataIoHealth(MonitoredRadosIo pools, RankClusterAccess cluster, Clock clock) {
+        this.pools = pools;
+        this.cluster = cluster;
+        this.clock = clock;
+    }
+
+    void check(Consumer<MdsHealthMetric> metrics) {
+        List<PendingCall> slow = pools.pending().stream()
+                .filter(call -> ageOf(call).compareTo(limitOf(call)) > 0)
                 .toList();
         if (!slow.isEmpty()) {
             PendingCall oldest = slow.getFirst();
             String text = slow.size() + " slow metadata IOs are blocked > "
-                    + limitOf(fs, oldest).toSeconds() + " secs, oldest blocked for "
-                    + ageOf(fs, oldest).toSeconds() + " secs: " + describe(fs, oldest);
+                    + limitOf(oldest).toSeconds() + " secs, oldest blocked for "
+                    + ageOf(oldest).toSeconds() + " secs: " + describe(oldest);
             metrics.accept(
                     new MdsHealthMetric(MdsHealthMetric.SLOW_METADATA_IO, HealthChecks.Severity.WARN, text, Map.of()));
         }
-        List<String> lost = fs.pools().unreadable();
+        List<String> lost = pools.unreadable();
         if (!lost.isEmpty()) {
             String text = lost.size() + " metadata objects have no good copy: "
                     + String.join(", ", lost.subList(0, Math.min(lost.size(), MAX_NAMED_OBJECTS)));
@@ -44,23 +52,22 @@ final class MetadataIoHealth {
         }
     }
 
-    private static Duration ageOf(RankContext fs, PendingCall call) {
-        return Duration.ofNanos(fs.nanoTime() - call.startNanos);
+    private Duration ageOf(PendingCall call) {
+        return Duration.ofNanos(clock.nanoTime() - call.startNanos);
     }
 
-    private static Duration limitOf(RankContext fs, PendingCall call) {
-        return call.errno() != 0 || isFull(fs, call) ? STUCK : SLOW;
+    private Duration limitOf(PendingCall call) {
+        return call.errno() != 0 || isFull(call) ? STUCK : SLOW;
     }
 
-    private static boolean isFull(RankContext fs, PendingCall call) {
-        PgPool pool = fs.cluster().osdMap().pool(call.object.pool());
-        return pool != null && pool.has(PoolFlag.FULL);
+    private boolean isFull(PendingCall call) {
+        return cluster.isFull(call.object.pool());
     }
 
-    private static String describe(RankContext fs, PendingCall call) {
-        OsdMap map = fs.cluster().osdMap();
+    private String describe(PendingCall call) {
+        OsdMap map = cluster.osdMap();
         return "object " + call.object.name() + " in pool '" + map.poolName(call.object.pool()) + "'"
-                + (isFull(fs, call) ? ", which is full" : "")
+                + (isFull(call) ? ", which is full" : "")
                 + (call.errno() == 0 ? "" : ": " + Errno.textOf(call.errno()));
     }
 }

@@ -3,20 +3,25 @@ package io.spirula.mds.rank;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CapIssuer;
+import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.state.DamageTable;
 import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.DirectoryFragment;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MemoryLimits;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.RetryException;
 import io.spirula.mds.state.StatisticsRecount;
 import io.spirula.mds.store.AsyncForEach;
+import io.spirula.mds.store.RankStorage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -73,7 +78,10 @@ final class MetadataScrub {
 
     final LostInodeRecovery salvage;
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
     private final CapIssuer caps;
     private final UnnamedInodeScan unnamed;
     private final UnfinishedRepairFlag mark;
@@ -94,16 +102,27 @@ final class MetadataScrub {
     private long outdatedBacktraces;
     private long wrongStatistics;
 
-    MetadataScrub(Rank rank, List<String> options) {
-        fs = rank.fs;
-        caps = rank.coherence.caps();
-        mark = rank.repairMark;
+    MetadataScrub(
+            FileTree tree,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            MemoryLimits limits,
+            CoherenceServices coherence,
+            UnfinishedRepairFlag mark,
+            List<String> options) {
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        caps = coherence.caps();
+        this.mark = mark;
         repairs = options.contains("repair");
         resumes = repairs && mark.isSet();
         recursive = resumes || options.contains("recursive");
         scansData = resumes || options.contains(SCAN_DATA);
-        salvage = new LostInodeRecovery(fs, caps, this, mark);
-        unnamed = new UnnamedInodeScan(rank, this, salvage);
+        salvage = new LostInodeRecovery(tree, storage, cluster, reactor, limits, caps, this, mark);
+        unnamed = new UnnamedInodeScan(tree, storage, cluster.log(), reactor, coherence, this, salvage);
     }
 
     /** Describes how far the scrub has come, for an operator. */
@@ -122,7 +141,7 @@ final class MetadataScrub {
             } else if (inode == null) {
                 then.accept(null);
             } else {
-                long ino = fs.cache().directories().find(inode, names.getFirst(), InodeStat.HEAD, retry);
+                long ino = tree.cache().directories().find(inode, names.getFirst(), InodeStat.HEAD, retry);
                 start(names.subList(1, names.size()), ino, then);
             }
         });
@@ -161,7 +180,7 @@ final class MetadataScrub {
                 hasScannedInodes &= !salvage.hadConflict;
                 walk(salvage.hadConflict ? FilePath.ROOT_INO : from, then);
             } else {
-                fs.log().error("scrub cannot read the pools: " + Errno.textOf(errno));
+                cluster.log().error("scrub cannot read the pools: " + Errno.textOf(errno));
                 finish(errno, then);
             }
         });
@@ -191,12 +210,12 @@ final class MetadataScrub {
         damaged.values().forEach(Inode::unpin);
         mark.report();
         if (repairs) {
-            fs.damage().clearSnapshots(_ -> true); // The next request reports what the repair has not restored.
+            tree.damage().clearSnapshots(_ -> true); // The next request reports what the repair has not restored.
         }
         if (salvage.restored > 0) {
-            fs.log().warn("scrub has restored " + salvage.restored + " lost inodes, which belong to root now");
+            cluster.log().warn("scrub has restored " + salvage.restored + " lost inodes, which belong to root now");
         }
-        Runnable reply = () -> fs.journal()
+        Runnable reply = () -> storage.journal()
                 .sync(() -> then.accept(Json.object()
                         .put("return_code", -errno)
                         .put("inodes_checked", checked)
@@ -207,7 +226,7 @@ final class MetadataScrub {
                         .put("names_removed", salvage.dropped)
                         .put("backtraces_outdated", outdatedBacktraces)
                         .put("statistics_wrong", wrongStatistics)
-                        .put("damage_left", fs.damage().all().size())));
+                        .put("damage_left", tree.damage().all().size())));
         if (repairs && outdatedBacktraces > 0) {
             caps.purgeQueue().flush(reply);
         } else {
@@ -221,7 +240,7 @@ final class MetadataScrub {
      * read.
      */
     void withDirectory(long ino, BiConsumer<@Nullable Inode, Runnable> step) {
-        fs.cache().find(ino, inode -> {
+        tree.cache().find(ino, inode -> {
             boolean exists = inode != null && inode.attributes().isDirectory() && !inode.isDeleted();
             try {
                 step.accept(exists ? inode : null, () -> withDirectory(ino, step));
@@ -235,15 +254,15 @@ final class MetadataScrub {
     private void open(long ino, Runnable then) {
         withDirectory(ino, (inode, retry) -> {
             // A rename may have moved a directory of the path below the current one.
-            if (inode != null && !fs.namespace().recounts().containsKey(ino)) {
+            if (inode != null && !tree.namespace().recounts().containsKey(ino)) {
                 inode.pin();
                 path.add(new OpenDirectory(inode));
-                fs.namespace().recounts().put(ino, path.getLast().recount);
+                tree.namespace().recounts().put(ino, path.getLast().recount);
             } else if (inode == null && ino == FilePath.ROOT_INO) {
                 isRootLost = true;
-                fs.damage().report(ino, DamageTable.Kind.INODE, "the root cannot be read");
+                tree.damage().report(ino, DamageTable.Kind.INODE, "the root cannot be read");
             }
-            fs.reactor().execute(() -> next(then));
+            reactor.execute(() -> next(then));
         });
     }
 
@@ -252,15 +271,15 @@ final class MetadataScrub {
         Runnable again = () -> next(then);
         if (at == null) {
             then.run();
-        } else if (repairs && fs.journal().isBehind()) {
-            fs.journal().whenAdvanced(again);
+        } else if (repairs && storage.journal().isBehind()) {
+            storage.journal().whenAdvanced(again);
         } else if (!at.subdirectories.isEmpty()) {
             open(at.subdirectories.removeFirst(), then);
         } else {
             Bytes position = at.recount.position();
             if (position == null || at.inode.isDeleted()) {
                 close(at);
-                fs.reactor().execute(again);
+                reactor.execute(again);
                 return;
             }
             try {
@@ -277,7 +296,8 @@ final class MetadataScrub {
      */
     private void checkBatch(OpenDirectory at, Bytes after, Runnable again) {
         DirectoryFragment fragment = at.inode.directory().fragmentOf(after);
-        NavigableMap<Bytes, Directory.Entry> entries = fs.cache().directories().entries(fragment, again);
+        NavigableMap<Bytes, Directory.Entry> entries =
+                tree.cache().directories().entries(fragment, again);
         if (at.compared != fragment) {
             at.compared = fragment;
             compareWithObject(at.inode, fragment, new TreeMap<>(entries), again);
@@ -285,23 +305,20 @@ final class MetadataScrub {
         }
         NavigableMap<Bytes, Long> batch = batchOf(entries.tailMap(after, false));
         List<Long> unread = batch.values().stream()
-                .filter(ino -> fs.cache().cached(ino) == null && !at.unreadable.contains(ino))
+                .filter(ino -> tree.cache().cached(ino) == null && !at.unreadable.contains(ino))
                 .toList();
         if (!unread.isEmpty()) {
-            fs.cache().visit(MAX_INODES_IN_FLIGHT, unread, ino -> ino, (ino, inode) -> keep(at, ino, inode), again);
+            tree.cache().visit(MAX_INODES_IN_FLIGHT, unread, ino -> ino, (ino, inode) -> keep(at, ino, inode), again);
             return;
         }
         DirectoryFragment next = fragment.next();
         boolean endsFragment = batch.isEmpty() || entries.higherKey(batch.lastKey()) == null;
         at.recount.advance(!endsFragment ? batch.lastKey() : next == null ? null : next.startKey());
         List<Inode> files = new ArrayList<>();
-        batch.forEach((key, ino) -> check(at, Directory.nameOf(key), fs.cache().cached(ino), files));
+        batch.forEach(
+                (key, ino) -> check(at, Directory.nameOf(key), tree.cache().cached(ino), files));
         release(at);
-        AsyncForEach.run(
-                files.size(),
-                files.iterator(),
-                this::checkBacktrace,
-                () -> fs.reactor().execute(again));
+        AsyncForEach.run(files.size(), files.iterator(), this::checkBacktrace, () -> reactor.execute(again));
     }
 
     /** Returns the inode numbers of the first names that exist, by their keys. */
@@ -314,7 +331,7 @@ final class MetadataScrub {
                 break;
             } else if (ino != 0) {
                 batch.put(entry.getKey(), ino);
-                budget -= fs.cache().expectedBytes(ino);
+                budget -= tree.cache().expectedBytes(ino);
             }
         }
         return batch;
@@ -339,7 +356,7 @@ final class MetadataScrub {
     private void compareWithObject(
             Inode inode, DirectoryFragment fragment, Map<Bytes, Directory.Entry> entries, Runnable then) {
         long changes = fragment.changeCount();
-        fs.tables().readAll(fragment.table(), records -> {
+        storage.tables().readAll(fragment.table(), records -> {
             if (fragment.changeCount() == changes && !fragment.isStoredAs(entries, records)) {
                 markDamaged(inode, "is read-only until a scrub repairs it");
             }
@@ -356,7 +373,7 @@ final class MetadataScrub {
         }
         at.recount.count(link, child);
         if (!child.attributes().isDirectory()) {
-            fs.damage().clear(child.ino);
+            tree.damage().clear(child.ino);
             if (child.attributes().isFile()) {
                 files.add(child);
             }
@@ -368,14 +385,14 @@ final class MetadataScrub {
     private void checkBacktrace(Inode file, Runnable done) {
         caps.purgeQueue().checkBacktrace(file, repairs, isGood -> {
             outdatedBacktraces += isGood ? 0 : 1;
-            fs.reactor().execute(done);
+            reactor.execute(done);
         });
     }
 
     /** Ends the walk of a directory. Its subdirectories have been walked, so their statistics are repaired already. */
     private void close(OpenDirectory at) {
         path.removeLast();
-        fs.namespace().recounts().remove(at.inode.ino);
+        tree.namespace().recounts().remove(at.inode.ino);
         release(at);
         at.inode.unpin();
         if (at.inode.directory().isDamaged()) {
@@ -387,38 +404,39 @@ final class MetadataScrub {
 
     private void checkStatistics(Inode inode, StatisticsRecount recount) {
         InodeAttributes stored = inode.attributes();
-        RecursiveStats tree = recount.treeOf(inode, fs.snapshots());
-        if (tree.equals(stored.tree())
+        RecursiveStats recounted = recount.treeOf(inode, tree.snapshots());
+        if (recounted.equals(stored.tree())
                 && recount.files() == stored.files()
                 && recount.subdirectories() == stored.subdirectories()) {
-            fs.damage().clear(inode.ino);
+            tree.damage().clear(inode.ino);
             return;
         }
         wrongStatistics++;
         String detail = inode.path() + " has the statistics "
                 + describe(stored.files(), stored.subdirectories(), stored.tree()) + " instead of "
-                + describe(recount.files(), recount.subdirectories(), tree);
+                + describe(recount.files(), recount.subdirectories(), recounted);
         if (repairs) {
             setStatistics(inode, recount.files(), recount);
-            fs.damage().clear(inode.ino);
-            fs.logLimit().log("scrub", fs.log()::info, () -> "scrub repairs: " + CommandInvocation.shown(detail));
+            tree.damage().clear(inode.ino);
+            cluster.logLimit()
+                    .log("scrub", cluster.log()::info, () -> "scrub repairs: " + CommandInvocation.shown(detail));
         } else {
-            fs.damage().report(inode.ino, DamageTable.Kind.DIRECTORY, detail);
+            tree.damage().report(inode.ino, DamageTable.Kind.DIRECTORY, detail);
         }
     }
 
-    private static String describe(long files, long subdirectories, RecursiveStats tree) {
-        return "files=" + files + " subdirs=" + subdirectories + " rbytes=" + tree.bytes() + " rfiles=" + tree.files()
-                + " rsubdirs=" + tree.directories() + " rsnaps=" + tree.snapshots();
+    private static String describe(long files, long subdirectories, RecursiveStats stats) {
+        return "files=" + files + " subdirs=" + subdirectories + " rbytes=" + stats.bytes() + " rfiles=" + stats.files()
+                + " rsubdirs=" + stats.directories() + " rsnaps=" + stats.snapshots();
     }
 
     /** Replaces the statistics of a directory, and corrects those of its ancestors by the difference. */
     private void setStatistics(Inode inode, long files, StatisticsRecount recount) {
-        RecursiveStats tree = recount.treeOf(inode, fs.snapshots());
-        fs.namespace().update(inode, null, now -> {
+        RecursiveStats recounted = recount.treeOf(inode, tree.snapshots());
+        tree.namespace().update(inode, null, now -> {
             now.addSubdirectories(recount.subdirectories() - now.subdirectories());
             now.addFiles(files - now.files());
-            now.setTree(tree);
+            now.setTree(recounted);
         });
         caps.invalidate(inode);
     }
@@ -427,7 +445,7 @@ final class MetadataScrub {
         if (!inode.isDeleted() && damaged.put(inode.ino, inode) == null) {
             inode.pin();
             inode.directory().setDamaged(true);
-            fs.damage().report(inode.ino, DamageTable.Kind.DIRECTORY, inode.path() + " " + why);
+            tree.damage().report(inode.ino, DamageTable.Kind.DIRECTORY, inode.path() + " " + why);
         }
     }
 
@@ -435,9 +453,9 @@ final class MetadataScrub {
     void repaired(Inode inode, StatisticsRecount children) {
         damaged.remove(inode.ino);
         inode.unpin();
-        fs.damage().clear(inode.ino);
+        tree.damage().clear(inode.ino);
         reopen(inode, children);
-        fs.log().info("scrub has repaired the directory " + CommandInvocation.shown(inode.path()));
+        cluster.log().info("scrub has repaired the directory " + CommandInvocation.shown(inode.path()));
         repaired++;
     }
 
@@ -447,6 +465,6 @@ final class MetadataScrub {
      */
     void reopen(Inode inode, StatisticsRecount children) {
         setStatistics(inode, inode.directory().nameCount() - children.subdirectories(), children);
-        inode.directory().markRebuilt(fs.snapshots().seq());
+        inode.directory().markRebuilt(tree.snapshots().seq());
     }
 }

@@ -1,11 +1,14 @@
 package io.spirula.mds.rank;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsState;
 import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.state.SubtreeMap;
+import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.util.HashSet;
@@ -30,8 +33,12 @@ final class PeerRank {
      */
     final Map<Long, Bytes> directories = new TreeMap<>();
 
-    private final Rank own;
-    private final RankContext fs;
+    private final SubtreeMap subtrees;
+    private final Journal journal;
+    private final RankClusterAccess cluster;
+    private final Clock clock;
+    private final SessionMap ownSessions;
+    private final SubtreeMigrator migrator;
     private final Bytes handoverKey;
     private final Bytes takenKey;
 
@@ -49,10 +56,22 @@ final class PeerRank {
     private boolean sending;
     private boolean hasNews;
 
-    PeerRank(Rank own, int rank, Map<Bytes, Bytes> records) {
-        this.own = own;
+    PeerRank(
+            SubtreeMap subtrees,
+            Journal journal,
+            RankClusterAccess cluster,
+            Clock clock,
+            SessionMap ownSessions,
+            SubtreeMigrator migrator,
+            int rank,
+            Map<Bytes, Bytes> records) {
         this.rank = rank;
-        fs = own.fs;
+        this.subtrees = subtrees;
+        this.journal = journal;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.ownSessions = ownSessions;
+        this.migrator = migrator;
         handoverKey = Bytes.of("handover." + rank);
         takenKey = Bytes.of("taken." + rank);
         taken = OmapTable.number(records.getOrDefault(takenKey, OmapTable.key(0)));
@@ -63,13 +82,13 @@ final class PeerRank {
     }
 
     private MdsState state() {
-        MdsInfo holder = fs.map().holder(rank);
+        MdsInfo holder = cluster.mdsMap().holder(rank);
         return holder == null ? MdsState.NULL : holder.state();
     }
 
     /** Returns whether the daemon that now holds the peer rank has sent a status message in the last five seconds. */
     boolean isHeard() {
-        return gid == fs.map().up().getOrDefault(rank, -1L) && fs.nanoTime() - heardAtNanos < SILENCE_NANOS;
+        return gid == cluster.mdsMap().up().getOrDefault(rank, -1L) && clock.nanoTime() - heardAtNanos < SILENCE_NANOS;
     }
 
     /** Returns whether the peer rank is active and reachable, so that subtrees can be exported to it. */
@@ -98,8 +117,8 @@ final class PeerRank {
         return handover.isEmpty() && export == null && isReady();
     }
 
-    void export(List<ExportedSubtree> subtrees) {
-        export = new SubtreeExporter(own, this, subtrees);
+    void export(List<ExportedSubtree> leaving) {
+        export = migrator.newExporter(this, leaving);
         export.start();
     }
 
@@ -111,7 +130,7 @@ final class PeerRank {
     void commit(SubtreeExportRecord record) {
         handover = SubtreeExportRecord.CODEC.toBytes(record);
         handoverNumber = record.number();
-        fs.journal().put(fs.subtrees().table, handoverKey, handover);
+        journal.put(subtrees.table, handoverKey, handover);
         send();
     }
 
@@ -121,35 +140,35 @@ final class PeerRank {
      */
     void take(long number) {
         taken = number;
-        fs.journal().put(fs.subtrees().table, takenKey, OmapTable.key(number));
+        journal.put(subtrees.table, takenKey, OmapTable.key(number));
     }
 
     void imported() {
         importing = false;
-        own.migrator.advance();
+        migrator.advance();
     }
 
     void handle(RankStatusMessage status) {
-        gid = fs.map().up().getOrDefault(rank, 0L);
+        gid = cluster.mdsMap().up().getOrDefault(rank, 0L);
         sessions = new HashSet<>(status.sessions());
-        heardAtNanos = fs.nanoTime();
+        heardAtNanos = clock.nanoTime();
         mayStop = status.mayStop();
         if (!handover.isEmpty() && status.taken() >= handoverNumber) {
             handover = Bytes.EMPTY;
-            fs.journal().remove(fs.subtrees().table, handoverKey);
+            journal.remove(subtrees.table, handoverKey);
             if (export != null) {
                 export.confirmed();
                 export = null;
             }
-            fs.subtrees().wake();
+            subtrees.wake();
         }
         Set<Long> recalled = new HashSet<>(status.recalled());
-        fs.subtrees().recall(subtree -> recalled.contains(subtree.id), "a reason that rank 0 has logged");
+        subtrees.recall(subtree -> recalled.contains(subtree.id), "a reason that rank 0 has logged");
         if (!importing && !status.handover().isEmpty()) {
             SubtreeExportRecord offered = SubtreeExportRecord.CODEC.fromBytes(status.handover());
             if (offered.number() > taken) {
                 importing = true;
-                new SubtreeImporter(own, this, offered).start();
+                migrator.newImporter(this, offered).start();
             }
         }
     }
@@ -167,10 +186,9 @@ final class PeerRank {
         if (sending || state() != MdsState.ACTIVE && state() != MdsState.STOPPING) {
             return;
         }
-        List<ExportedSubtree> lent = fs.subtrees().all().stream()
-                .filter(subtree -> subtree.rank == rank)
-                .toList();
-        List<Long> open = own.sessions.all().stream()
+        List<ExportedSubtree> lent =
+                subtrees.all().stream().filter(subtree -> subtree.rank == rank).toList();
+        List<Long> open = ownSessions.all().stream()
                 .filter(MdsSession::isOpen)
                 .map(session -> session.id)
                 .toList();
@@ -181,8 +199,8 @@ final class PeerRank {
         Bytes encoded = RankStatusMessage.CODEC.toBytes(status);
         directories.clear();
         sending = true;
-        fs.journal().sync(() -> {
-            fs.cluster().sendToRank(rank, encoded);
+        journal.sync(() -> {
+            cluster.sendToRank(rank, encoded);
             sending = false;
             if (hasNews) {
                 send();

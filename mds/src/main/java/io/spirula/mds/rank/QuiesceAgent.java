@@ -1,6 +1,7 @@
 package io.spirula.mds.rank;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
@@ -10,8 +11,9 @@ import io.spirula.mds.caps.QuiesceLocks;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.ExportedSubtree;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.InodeCache;
 import io.spirula.mds.state.RetryException;
+import io.spirula.mds.state.SubtreeMap;
 import io.spirula.mds.state.WrongRankException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -61,7 +63,9 @@ final class QuiesceAgent {
         }
     }
 
-    private final RankContext fs;
+    private final InodeCache cache;
+    private final SubtreeMap subtrees;
+    private final Reactor reactor;
     private final CapIssuer caps;
     private final Runnable progressed;
     private final SortedMap<String, QuiesceRoot> roots = new TreeMap<>();
@@ -73,8 +77,10 @@ final class QuiesceAgent {
      *
      * @param progressed is called in a task of its own when the quiesce state of a path may have changed
      */
-    QuiesceAgent(RankContext fs, CapIssuer caps, Runnable progressed) {
-        this.fs = fs;
+    QuiesceAgent(InodeCache cache, SubtreeMap subtrees, Reactor reactor, CapIssuer caps, Runnable progressed) {
+        this.cache = cache;
+        this.subtrees = subtrees;
+        this.reactor = reactor;
         this.caps = caps;
         this.progressed = progressed;
     }
@@ -101,13 +107,13 @@ final class QuiesceAgent {
                 roots.remove(root.path);
                 if (root.lock != null) {
                     caps.quiesceLocks().end(root.lock);
-                    root.lock.wakeWaiters(fs.reactor());
+                    root.lock.wakeWaiters(reactor);
                     hasEnded = true;
                 }
             }
         }
         if (hasEnded) {
-            fs.cache().select(QuiesceAgent::hasWaitingWriter).forEach(caps::reevaluate);
+            cache.select(QuiesceAgent::hasWaitingWriter).forEach(caps::reevaluate);
         }
         for (String path : paths) {
             if (roots.putIfAbsent(path, new QuiesceRoot(path)) == null) {
@@ -130,7 +136,7 @@ final class QuiesceAgent {
     private void stepLater() {
         if (!isScheduled) {
             isScheduled = true;
-            fs.reactor().execute(this::step);
+            reactor.execute(this::step);
         }
     }
 
@@ -145,7 +151,7 @@ final class QuiesceAgent {
             }
         }
         if (!begun.isEmpty()) {
-            fs.cache().select(QuiesceAgent::isBusy).forEach(inode -> revoke(inode, begun));
+            cache.select(QuiesceAgent::isBusy).forEach(inode -> revoke(inode, begun));
         }
         for (QuiesceRoot root : roots.values()) {
             if (root.lock != null && isDue(root)) {
@@ -165,14 +171,14 @@ final class QuiesceAgent {
      */
     private @Nullable Inode locate(QuiesceRoot root) {
         try {
-            Inode at = fs.cache().get(FilePath.ROOT_INO, root);
+            Inode at = cache.get(FilePath.ROOT_INO, root);
             for (Bytes name : FilePath.of(0, root.path.substring(1)).components()) {
-                long ino = fs.cache().directories().find(at, name, InodeStat.HEAD, root);
+                long ino = cache.directories().find(at, name, InodeStat.HEAD, root);
                 ErrnoException.unless(ino != 0, Errno.ENOENT);
                 if (recall(subtree -> subtree.root == ino)) {
                     return null;
                 }
-                at = fs.cache().get(ino, root);
+                at = cache.get(ino, root);
                 ErrnoException.unless(at.attributes().isDirectory(), Errno.ENOTDIR);
             }
             long scope = QuiesceLocks.scopeOf(at).ino;
@@ -189,10 +195,10 @@ final class QuiesceAgent {
 
     /** Recalls the matching subtrees to rank 0, and returns whether any of them is still exported. */
     private boolean recall(Predicate<ExportedSubtree> which) {
-        boolean any = fs.subtrees().recall(which, "a quiesce set");
+        boolean any = subtrees.recall(which, "a quiesce set");
         if (any && !awaitsSubtrees) {
             awaitsSubtrees = true;
-            fs.subtrees().await(() -> {
+            subtrees.await(() -> {
                 awaitsSubtrees = false;
                 stepLater();
             });
@@ -217,7 +223,7 @@ final class QuiesceAgent {
     private void drain(QuiesceRoot root, QuiesceLocks.QuiesceLock lock) {
         try {
             for (; !root.busy.isEmpty(); root.busy.removeFirst()) {
-                Inode inode = fs.cache().get(root.busy.getFirst(), root);
+                Inode inode = cache.get(root.busy.getFirst(), root);
                 if (isBusy(inode)) {
                     root.isWaiting = true;
                     inode.addWaiter(root);

@@ -6,12 +6,17 @@ import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.caps.CapIssuer;
+import io.spirula.mds.state.InodeCache;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.state.SubtreeMap;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +41,11 @@ final class QuiesceService {
 
     final QuiesceAgent agent;
 
-    private final Rank rank;
-    private final RankContext fs;
+    private final SubtreeMap subtrees;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
+    private final BooleanSupplier isActive;
     private final QuiesceDb db = new QuiesceDb();
     private final Map<String, Integer> unanswered = new HashMap<>();
 
@@ -50,24 +58,35 @@ final class QuiesceService {
     private long answerBytes;
     private Reactor.@Nullable Timer timer;
 
-    QuiesceService(Rank rank) {
-        this.rank = rank;
-        fs = rank.fs;
-        agent = new QuiesceAgent(fs, rank.coherence.caps(), () -> advance(nowNanos()));
-        offsetNanos = Duration.between(Instant.EPOCH, fs.now()).toNanos() - fs.nanoTime();
+    QuiesceService(
+            InodeCache cache,
+            SubtreeMap subtrees,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            CapIssuer caps,
+            BooleanSupplier isActive) {
+        this.subtrees = subtrees;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        this.isActive = isActive;
+        agent = new QuiesceAgent(cache, subtrees, reactor, caps, () -> advance(nowNanos()));
+        offsetNanos = Duration.between(Instant.EPOCH, reactor.clock().now()).toNanos()
+                - reactor.clock().nanoTime();
     }
 
     private long nowNanos() {
-        return fs.nanoTime() + offsetNanos;
+        return reactor.clock().nanoTime() + offsetNanos;
     }
 
     /** Loads the stored quiesce sets if this is rank 0, and then runs a task. */
     void load(Runnable then) {
-        if (rank.number() != 0) {
+        if (subtrees.self != 0) {
             then.run();
             return;
         }
-        fs.tables().readAll(TABLE, records -> {
+        storage.tables().readAll(TABLE, records -> {
             db.load(records, nowNanos());
             then.run();
         });
@@ -94,19 +113,19 @@ final class QuiesceService {
     }
 
     private void advance(long nowNanos) {
-        if (!rank.isActive()) {
+        if (!isActive.getAsBoolean()) {
             return;
         }
         Json header = Json.object()
-                .put("epoch", fs.map().epoch())
-                .put("leader", fs.map().up().getOrDefault(0, 0L));
+                .put("epoch", cluster.mdsMap().epoch())
+                .put("leader", cluster.mdsMap().up().getOrDefault(0, 0L));
         QuiesceDb.WritesAndReplies effects = db.advance(agent::stateOf, header, nowNanos);
         agent.quiesceOnly(db.roots());
         effects.records().forEach((id, record) -> {
             if (record.isEmpty()) {
-                fs.journal().remove(TABLE, Bytes.of(id));
+                storage.journal().remove(TABLE, Bytes.of(id));
             } else {
-                fs.journal().put(TABLE, Bytes.of(id), record);
+                storage.journal().put(TABLE, Bytes.of(id), record);
             }
         });
         if (!effects.answers().isEmpty()) {
@@ -114,7 +133,7 @@ final class QuiesceService {
                     .mapToLong(answer -> answer.outcome().output().size())
                     .sum();
             answerBytes += bytes;
-            fs.journal().sync(() -> {
+            storage.journal().sync(() -> {
                 answerBytes -= bytes;
                 effects.answers().forEach(Runnable::run);
             });
@@ -125,9 +144,8 @@ final class QuiesceService {
         long deadline = db.deadlineNanos();
         timer = deadline == Long.MAX_VALUE
                 ? null
-                : fs.reactor()
-                        .schedule(
-                                Duration.ofNanos(Math.clamp(deadline - nowNanos, 0, QuiesceRequest.MAX_AWAIT_NANOS)),
-                                () -> advance(nowNanos()));
+                : reactor.schedule(
+                        Duration.ofNanos(Math.clamp(deadline - nowNanos, 0, QuiesceRequest.MAX_AWAIT_NANOS)),
+                        () -> advance(nowNanos()));
     }
 }

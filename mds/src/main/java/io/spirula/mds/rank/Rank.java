@@ -1,6 +1,7 @@
 package io.spirula.mds.rank;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.invariant.Invariant;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
@@ -16,10 +17,8 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.mon.MdsHealthMetric;
-import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.Connection;
-import io.spirula.mds.caps.CapMigrationNotifier;
 import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.data.SnapshotPurge;
 import io.spirula.mds.hook.FsHook;
@@ -28,11 +27,18 @@ import io.spirula.mds.request.FsEventLog;
 import io.spirula.mds.request.RequestServer;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.CephxKeyResourceUsage;
+import io.spirula.mds.state.CephxKeyUsageTable;
 import io.spirula.mds.state.ExportedSubtree;
+import io.spirula.mds.state.FairScheduler;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.MessageMemoryEstimator;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.Journal;
+import io.spirula.mds.store.MetadataPoolIo;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,21 +60,27 @@ public final class Rank {
 
     private record DeferredMessage(CephxKeyResourceUsage account, Connection client, Message message) {}
 
-    final RankContext fs;
     final CoherenceServices coherence;
     final SessionMap sessions;
     final RequestServer server;
     final FsEventLog events;
-    final CapMigrationNotifier capMigration;
     final SubtreeMigrator migrator;
-    final UnfinishedRepairFlag repairMark;
     final QuiesceService quiescer;
 
     /** The scrub that a command has started, or null. */
     @Nullable
     MetadataScrub runningScrub;
 
+    private final MdsSettings settings;
+    private final Reactor reactor;
+    private final RankClusterAccess cluster;
     private final BeaconControl beacon;
+    private final RankStorage storage;
+    private final CephxKeyUsageTable accounts;
+    private final FairScheduler scheduler;
+    private final FileTree tree;
+    private final UnfinishedRepairFlag repairMark;
+    private final MetadataIoHealth ioHealth;
     private final ClientStateRecovery recovery;
     private final JournalRecovery journalRecovery;
     private final SessionWatchdog watchdog;
@@ -77,27 +89,64 @@ public final class Rank {
     private RankState state = new RankState.Standby();
     private int blocklistEpoch;
 
-    public Rank(RankContext fs, BeaconControl beacon, List<FsHook> installed, PerfRegistry registry) {
-        this.fs = fs;
+    /** Creates and connects the parts of a rank. It does nothing until it {@linkplain #enter enters} a state. */
+    public Rank(
+            MdsSettings settings,
+            Reactor reactor,
+            RankClusterAccess cluster,
+            MetadataPoolIo pool,
+            BeaconControl beacon,
+            List<FsHook> installed,
+            PerfRegistry registry) {
+        this.settings = settings;
+        this.reactor = reactor;
+        this.cluster = cluster;
         this.beacon = beacon;
-        repairMark = new UnfinishedRepairFlag(fs);
+        storage = RankStorage.of(reactor, pool, cluster.log(), settings.segmentBytes());
+        Journal journal = storage.journal();
+        accounts = new CephxKeyUsageTable(settings.limits());
+        scheduler = new FairScheduler(reactor, settings.limits().poolBytes() / 2, journal::isBehind);
+        tree = FileTree.of(storage, reactor, settings, scheduler, accounts, cluster.log());
+        ioHealth = new MetadataIoHealth(storage.pools(), cluster, reactor.clock());
+        repairMark = new UnfinishedRepairFlag(tree.subtrees(), tree.damage(), journal);
         SortedMap<Long, MdsSession> byId = new TreeMap<>();
-        var counters = new PerfCounters("mds");
-        events = new FsEventLog(fs);
-        var hooks = new FsChangeHookInvoker(fs, events, installed);
-        coherence = CoherenceServices.of(fs, byId, hooks::written);
-        sessions = new SessionMap(fs, coherence, byId);
+        events = new FsEventLog(journal, storage.tables(), cluster.log(), cluster.logLimit());
+        var hooks = new FsChangeHookInvoker(tree.subtrees(), journal, reactor, events, installed);
+        coherence = CoherenceServices.of(
+                tree, storage, cluster, reactor, settings.limits(), scheduler, byId, hooks::written);
+        var factory = new MdsSession.Factory(journal, cluster.audit(), scheduler, accounts);
+        sessions = new SessionMap(
+                tree.cache(), tree.numbers(), journal, cluster, reactor, settings, factory, coherence, byId);
         coherence.realms().setMemoryCheck(sessions::evictIfOverdrawn);
 
-        capMigration = new CapMigrationNotifier(fs, coherence);
-        migrator = new SubtreeMigrator(this);
-        server = new RequestServer(fs, coherence, hooks, byId.values(), migrator::isHandingOverTo, counters);
-        recovery = new ClientStateRecovery(fs, coherence, server, sessions);
-        journalRecovery = new JournalRecovery(this);
-        watchdog = new SessionWatchdog(fs, coherence, sessions, server);
-        snapshotPurge = new SnapshotPurge(fs);
-        quiescer = new QuiesceService(this);
-        RankPerfGauges.register(this, counters, registry);
+        server = new RequestServer(
+                tree, storage, cluster, reactor, settings, scheduler, coherence, hooks, byId.values());
+        var clients = new RankClients(sessions, coherence, server);
+        quiescer = new QuiesceService(
+                tree.cache(), tree.subtrees(), storage, cluster, reactor, coherence.caps(), this::isActive);
+        migrator = new SubtreeMigrator(
+                tree, storage, cluster, reactor, settings, clients, quiescer.agent, () -> runningScrub != null);
+        server.setHandoverCheck(migrator::isHandingOverTo);
+        recovery =
+                new ClientStateRecovery(tree.cache(), tree.subtrees(), journal, reactor, coherence, server, sessions);
+        journalRecovery = new JournalRecovery(tree, storage, cluster, reactor, settings, sessions, this::newScrub);
+        watchdog = new SessionWatchdog(tree, journal, cluster, reactor.clock(), settings, accounts, clients);
+        snapshotPurge = new SnapshotPurge(tree, storage, cluster, reactor);
+        RankPerfGauges.register(tree.cache(), journal, clients, registry);
+    }
+
+    MetadataScrub newScrub(List<String> options) {
+        return new MetadataScrub(tree, storage, cluster, reactor, settings.limits(), coherence, repairMark, options);
+    }
+
+    /** Returns the tree, for commands and inspection. */
+    public FileTree tree() {
+        return tree;
+    }
+
+    /** Returns the storage, for commands and inspection. */
+    public RankStorage storage() {
+        return storage;
     }
 
     /** Returns whether the rank serves clients. A rank that is stopping does so until it has returned its subtrees. */
@@ -106,7 +155,7 @@ public final class Rank {
     }
 
     public int number() {
-        return fs.subtrees().self;
+        return tree.subtrees().self;
     }
 
     /** Returns whether a subtree export or import of this rank is in progress. */
@@ -116,7 +165,7 @@ public final class Rank {
 
     /** Returns the subtrees that rank 0 has exported, or that another rank has imported. */
     public List<ExportedSubtree> subtrees() {
-        return List.copyOf(fs.subtrees().all());
+        return List.copyOf(tree.subtrees().all());
     }
 
     /** Returns the sessions, for inspection. */
@@ -130,7 +179,7 @@ public final class Rank {
      * @return false if the transition is not legal, so that the daemon has to restart
      */
     public boolean enter(MdsState assigned) {
-        RankState next = RankState.of(assigned, fs.nanoTime());
+        RankState next = RankState.of(assigned, reactor.clock().nanoTime());
         if (next == null || !state.mayBecome(next)) {
             return false;
         }
@@ -161,7 +210,7 @@ public final class Rank {
     /** Reads the journal batches that the active daemon has written since the last read, in standby-replay. */
     private void followJournal() {
         become(new RankState.StandbyReplay(true));
-        fs.journal().catchUp(() -> {
+        storage.journal().catchUp(() -> {
             if (state instanceof RankState.StandbyReplay) {
                 become(new RankState.StandbyReplay(false));
             } else {
@@ -172,7 +221,7 @@ public final class Rank {
 
     private void beginLoading() {
         if (state instanceof RankState.Creating) {
-            fs.cluster().withNewestOsdMap(this::create);
+            cluster.withNewestOsdMap(this::create);
         } else {
             takeOver();
         }
@@ -183,10 +232,10 @@ public final class Rank {
      * journals that its other ranks have left there, and takes over their subtrees.
      */
     private void create() {
-        Runnable own = () -> fs.journal().create(this::takeOver);
+        Runnable own = () -> storage.journal().create(this::takeOver);
         // A recovery has to see the damage in those journals before it takes them over.
         if (number() == 0 && !journalRecovery.isPermitted()) {
-            fs.journal().dissolveHigherRanks(Set.of(), false, own);
+            storage.journal().dissolveHigherRanks(Set.of(), false, own);
         } else {
             own.run();
         }
@@ -215,9 +264,9 @@ public final class Rank {
     private void stop() {
         become(new RankState.Stopped());
         // Clients count the flushes and requests as lost that are unconfirmed when their session ends.
-        fs.journal().sync(() -> {
+        storage.journal().sync(() -> {
             sessions.all().forEach(sessions::dismiss);
-            fs.journal().flush(() -> beacon.want(MdsState.STOPPED));
+            storage.journal().flush(() -> beacon.want(MdsState.STOPPED));
         });
     }
 
@@ -227,15 +276,16 @@ public final class Rank {
      */
     private void start() {
         sessions.all().forEach(sessions::dismiss);
-        fs.cache().find(FilePath.ROOT_INO, found -> {
+        tree.cache().find(FilePath.ROOT_INO, found -> {
             if (found == null && createsFileSystem()) {
-                fs.createRoot();
+                tree.namespace()
+                        .createRoot(cluster.defaultLayout(), reactor.clock().now());
             }
             Runnable ready = () -> beacon.want(MdsState.ACTIVE);
             if (number() == 0) {
-                fs.journal().sync(ready);
+                storage.journal().sync(ready);
             } else {
-                fs.journal().flush(ready); // The limit in the table tells from now on that the rank has a journal.
+                storage.journal().flush(ready); // The limit in the table tells from now on that the rank has a journal.
             }
         });
     }
@@ -245,31 +295,31 @@ public final class Rank {
      * every OSD that answers knows that the previous daemon is blocklisted.
      */
     private void takeOver() {
-        fs.cluster().withNewestOsdMap(() -> journalRecovery.takeOverJournal(createsFileSystem(), this::loadSubtrees));
+        cluster.withNewestOsdMap(() -> journalRecovery.takeOverJournal(createsFileSystem(), this::loadSubtrees));
     }
 
     private void loadSubtrees() {
         if (createsFileSystem()) {
-            fs.journal().drop(fs.subtrees().table);
+            storage.journal().drop(tree.subtrees().table);
         }
-        fs.backedUpTables().read(fs.subtrees().table, key -> true, records -> {
-            journalRecovery.requireTable(fs.subtrees().table, records, !(state instanceof RankState.Replay));
+        storage.backedUpTables().read(tree.subtrees().table, key -> true, records -> {
+            journalRecovery.requireTable(tree.subtrees().table, records, !(state instanceof RankState.Replay));
             migrator.load(records);
             quiescer.load(this::load);
         });
     }
 
     private void load() {
-        fs.backedUpTables().read(OmapTable.GLOBALS, journalRecovery::ownsGlobal, globals -> {
+        storage.backedUpTables().read(OmapTable.GLOBALS, journalRecovery::ownsGlobal, globals -> {
             if (number() == 0) {
                 journalRecovery.requireTable(OmapTable.GLOBALS, globals, createsFileSystem());
             }
-            fs.snapshots().load(globals);
-            fs.numbers().load(globals, state instanceof RankState.Creating || journalRecovery.isRunning());
+            tree.snapshots().load(globals);
+            tree.numbers().load(globals, state instanceof RankState.Creating || journalRecovery.isRunning());
             events.load(globals);
-            fs.reads().load(globals);
+            tree.cache().reads().load(globals);
             repairMark.load(globals);
-            fs.backedUpTables().read(MdsSession.tableOf(fs.journal()), key -> true, records -> {
+            storage.backedUpTables().read(MdsSession.tableOf(storage.journal()), key -> true, records -> {
                 sessions.load(records);
                 sessions.endBlocklisted();
                 recoverIfNeeded();
@@ -280,8 +330,8 @@ public final class Rank {
     private void recoverIfNeeded() {
         if (journalRecovery.isRunning()) {
             journalRecovery.repair(this::loaded);
-        } else if (createsFileSystem() && fs.journal().isNew()) {
-            fs.cache().find(FilePath.ROOT_INO, root -> {
+        } else if (createsFileSystem() && storage.journal().isNew()) {
+            tree.cache().find(FilePath.ROOT_INO, root -> {
                 if (root == null) {
                     loaded();
                 } else {
@@ -302,7 +352,7 @@ public final class Rank {
         }
         become(state instanceof RankState.Creating ? new RankState.Creating(true) : new RankState.Starting(true));
         if (createsFileSystem() && !journalRecovery.hasEnded()) {
-            LeftoverObjectScan.avoid(fs, this::start);
+            new LeftoverObjectScan(tree, storage, cluster, reactor).avoid(this::start);
         } else {
             start();
         }
@@ -316,9 +366,10 @@ public final class Rank {
         if (!(state instanceof RankState.Reconnect(long sinceNanos))) {
             return;
         }
-        Duration timeout = fs.settings().reconnectTimeout();
+        Duration timeout = settings.reconnectTimeout();
         for (MdsSession session : sessions.all()) {
-            if (session.state() == MdsSession.State.RECONNECTING && fs.nanoTime() - sinceNanos > timeout.toNanos()) {
+            if (session.state() == MdsSession.State.RECONNECTING
+                    && reactor.clock().nanoTime() - sinceNanos > timeout.toNanos()) {
                 sessions.evict(
                         session,
                         "which has not reconnected within " + timeout.toSeconds() + " seconds",
@@ -341,13 +392,13 @@ public final class Rank {
 
         waiting.stream().filter(d -> d.message instanceof ClientCaps).forEach(this::resume);
         coherence.caps().activate();
-        if (fs.snapshots().seq() > 1) {
+        if (tree.snapshots().seq() > 1) {
             coherence.realms().announceAll();
         }
         recovery.settle();
         waiting.stream()
                 .filter(d -> !(d.message instanceof ClientCaps))
-                .forEach(d -> fs.scheduler().submit(d.account, 0, () -> resume(d)));
+                .forEach(d -> scheduler.submit(d.account, 0, () -> resume(d)));
     }
 
     private void resume(DeferredMessage waiting) {
@@ -359,7 +410,7 @@ public final class Rank {
 
     public void dispatch(Connection client, Message message) {
         if (!AcceptedClientMessage.existsFor(message.getClass())) {
-            fs.cluster().audit().denied(client, () -> message.getClass().getSimpleName());
+            cluster.audit().denied(client, () -> message.getClass().getSimpleName());
             return;
         }
         if (message instanceof ClientMetrics) {
@@ -375,7 +426,7 @@ public final class Rank {
         MdsSession session = sessions.of(client);
         boolean returns = session != null && session.state() == MdsSession.State.RECONNECTING;
         boolean isSuspect = session != null && session.hasExpired(); // A renewal would validate its outdated cache.
-        if (session != null && returns && fs.map().has(MdsMap.REFUSE_CLIENT_SESSION)) {
+        if (session != null && returns && cluster.mdsMap().has(MdsMap.REFUSE_CLIENT_SESSION)) {
             sessions.evict(session, "which cannot reconnect, because refuse_client_session is set", this::awaitClients);
         } else if (session != null && returns && message instanceof ClientReconnect reconnect) {
             recovery.reconnect(session, reconnect);
@@ -403,8 +454,8 @@ public final class Rank {
     }
 
     /**
-     * Queues a client's message in the {@link io.spirula.mds.state.FairScheduler}, under the client's cephx key. A
-     * session renewal is served at once instead, so that an otherwise idle key does not count as competing for time.
+     * Queues a client's message in the {@link FairScheduler}, under the client's cephx key. A session renewal is served
+     * at once instead, so that an otherwise idle key does not count as competing for time.
      */
     private void schedule(Connection client, Message message) {
         CephxKeyResourceUsage account = sessions.accountOf(client);
@@ -412,13 +463,13 @@ public final class Rank {
             serve(client, message);
             return;
         }
-        if (fs.scheduler().isFull(account)) {
+        if (scheduler.isFull(account)) {
             client.close();
             return;
         }
         long bytes = MessageMemoryEstimator.of(message);
-        int held = fs.scheduler().isPaused(account) ? client.hold((int) Math.min(bytes, 1 << 28)) : 0;
-        fs.scheduler().submit(account, bytes, () -> {
+        int held = scheduler.isPaused(account) ? client.hold((int) Math.min(bytes, 1 << 28)) : 0;
+        scheduler.submit(account, bytes, () -> {
             client.release(held);
             if (isActive() && !client.isClosed()) {
                 serve(client, message);
@@ -473,7 +524,7 @@ public final class Rank {
     private void serve(MdsSession session, ClientSession message) {
         switch (message.op()) {
             case ClientSession.REQUEST_RENEWCAPS -> {
-                session.renew(fs.nanoTime());
+                session.renew(reactor.clock().nanoTime());
                 session.send(ClientSession.of(ClientSession.RENEWCAPS, message.seq()));
             }
             case ClientSession.REQUEST_CLOSE -> sessions.close(session);
@@ -483,7 +534,7 @@ public final class Rank {
                 }
             }
             case ClientSession.REQUEST_FLUSH_MDLOG ->
-                fs.journal().hurry(fs.journal().newestBatch());
+                storage.journal().hurry(storage.journal().newestBatch());
             default -> {}
         }
     }
@@ -493,20 +544,20 @@ public final class Rank {
         if (state instanceof RankState.StandbyReplay(boolean isReading) && !isReading) {
             followJournal();
         }
-        if (state.isLoaded() && blocklistEpoch != fs.cluster().osdMap().epoch()) {
-            blocklistEpoch = fs.cluster().osdMap().epoch();
+        if (state.isLoaded() && blocklistEpoch != cluster.osdMap().epoch()) {
+            blocklistEpoch = cluster.osdMap().epoch();
             sessions.endBlocklisted();
         }
         awaitClients();
         if (isActive()) {
             watchdog.tick(beacon.isLaggy());
             server.tick();
-            fs.accounts().tick();
+            accounts.tick();
             coherence.leases().tick();
             coherence.realms().tick();
             coherence.caps().purgeQueue().pump();
             migrator.tick();
-            if (fs.subtrees().self == 0) {
+            if (tree.subtrees().self == 0) {
                 snapshotPurge.tick();
                 if (state instanceof RankState.Stopping && writeCaps().findAny().isEmpty()) {
                     stop();
@@ -519,7 +570,7 @@ public final class Rank {
 
     public List<MdsHealthMetric> health() {
         List<MdsHealthMetric> metrics = new ArrayList<>(watchdog.health());
-        MetadataIoHealth.check(fs, metrics::add);
+        ioHealth.check(metrics::add);
         return metrics;
     }
 

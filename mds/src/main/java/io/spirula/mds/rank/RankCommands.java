@@ -71,7 +71,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
                 (rank, call, done) ->
                         scrub(rank, "/", List.of("recursive", "repair", MetadataScrub.SCAN_DATA), call, done));
         add("damage rm name=damage_id,type=CephInt", "Remove a damage table entry", (rank, call, done) -> {
-            rank.fs.damage().clear(call.integer("damage_id", 0));
+            rank.tree().damage().clear(call.integer("damage_id", 0));
             done.accept(CommandHandlerResult.text(""));
         });
         add(
@@ -174,7 +174,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
     private static void flush(Rank rank, CommandInvocation call, Consumer<CommandHandlerResult> done) {
         CommandHandlerResult flushed =
                 Json.answer(call, Json.object().put("message", "").put("return_code", 0));
-        rank.coherence.caps().purgeQueue().flush(() -> rank.fs.journal().flush(() -> done.accept(flushed)));
+        rank.coherence.caps().purgeQueue().flush(() -> rank.storage().journal().flush(() -> done.accept(flushed)));
     }
 
     /**
@@ -182,8 +182,8 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
      * its cached children.
      */
     private static void dropCache(Rank rank, CommandInvocation call, Consumer<CommandHandlerResult> done) {
-        InodeCache cache = rank.fs.cache();
-        rank.fs.journal().flush(() -> {
+        InodeCache cache = rank.tree().cache();
+        rank.storage().journal().flush(() -> {
             for (int before = -1; before != cache.inodeCount(); cache.trim(0)) {
                 before = cache.inodeCount();
             }
@@ -205,14 +205,14 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
     }
 
     private static void requireRankZero(Rank rank) {
-        if (rank.fs.subtrees().self != 0) {
+        if (rank.number() != 0) {
             throw new CommandException(Errno.EXDEV, "only rank 0 takes this command");
         }
     }
 
     private static Object listDamage(Rank rank, CommandInvocation call) {
         return Json.list(
-                rank.fs.damage().all().entrySet(),
+                rank.tree().damage().all().entrySet(),
                 entry -> Json.object()
                         .put("damage_type", entry.getValue() == DamageTable.Kind.DIRECTORY ? "dir_frag" : "dentry")
                         .put("id", entry.getKey())
@@ -232,11 +232,11 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         if (rank.runningScrub != null) {
             throw new CommandException(Errno.EBUSY, "a scrub is running: wait until 'scrub status' shows its end");
         }
-        rank.fs.pools().forgetUnreadable();
+        rank.storage().pools().forgetUnreadable();
         List<Bytes> names = FilePath.of(0, path).components().stream()
                 .filter(n -> !n.isEmpty())
                 .toList();
-        var scrub = new MetadataScrub(rank, options);
+        var scrub = rank.newScrub(options);
         rank.runningScrub = scrub;
         rank.migrator.withWholeTree(() -> scrub.start(names, FilePath.ROOT_INO, summary -> {
             rank.runningScrub = null;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.Message;
@@ -21,9 +22,13 @@ import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.ClientPermissions;
+import io.spirula.mds.state.InodeAllocator;
+import io.spirula.mds.state.InodeCache;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.MessageMemoryEstimator;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,12 +59,33 @@ final class SessionMap {
 
     private static final int RECLAIM_BURST = 32;
 
-    private final RankContext fs;
+    private final InodeCache cache;
+    private final InodeAllocator numbers;
+    private final Journal journal;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
+    private final MdsSettings settings;
+    private final MdsSession.Factory factory;
     private final CoherenceServices coherence;
     private final SortedMap<Long, MdsSession> byId;
 
-    SessionMap(RankContext fs, CoherenceServices coherence, SortedMap<Long, MdsSession> byId) {
-        this.fs = fs;
+    SessionMap(
+            InodeCache cache,
+            InodeAllocator numbers,
+            Journal journal,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            MdsSettings settings,
+            MdsSession.Factory factory,
+            CoherenceServices coherence,
+            SortedMap<Long, MdsSession> byId) {
+        this.cache = cache;
+        this.numbers = numbers;
+        this.journal = journal;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        this.settings = settings;
+        this.factory = factory;
         this.coherence = coherence;
         this.byId = byId;
     }
@@ -110,7 +136,7 @@ final class SessionMap {
     }
 
     void load(Map<Bytes, Bytes> records) {
-        records.forEach((key, record) -> byId.put(OmapTable.number(key), MdsSession.decode(fs, key, record)));
+        records.forEach((key, record) -> byId.put(OmapTable.number(key), MdsSession.decode(factory, key, record)));
     }
 
     /** Returns the session of the client at the other end of a connection, or null if it has none. */
@@ -136,7 +162,7 @@ final class SessionMap {
      */
     private void attach(MdsSession session, Connection client) {
         ClientSession told = session.isOpen() && session.isKernel() ? opened(session) : null;
-        session.attach(client, fs.cluster().accessOf(client).withLinksIn(fs.cache()));
+        session.attach(client, cluster.accessOf(client).withLinksIn(cache));
         if (told != null && !told.equals(opened(session))) {
             session.send(opened(session));
         }
@@ -145,7 +171,9 @@ final class SessionMap {
     CephxKeyResourceUsage accountOf(Connection client) {
         AuthenticatedPeer peer = requireNonNull(client.authenticated());
         MdsSession session = find(client);
-        return session != null ? session.account : fs.accounts().of(peer.name().toString());
+        return session != null
+                ? session.account
+                : factory.accounts().of(peer.name().toString());
     }
 
     /** Evicts a client if its cephx key uses far more than its share of memory. */
@@ -157,17 +185,17 @@ final class SessionMap {
 
     void open(Connection client, ClientSession request) {
         AuthenticatedPeer peer = requireNonNull(client.authenticated());
-        ClientPermissions access = fs.cluster().accessOf(client);
+        ClientPermissions access = cluster.accessOf(client);
         MdsSession earlier = byId.get(peer.globalId());
         String refusal = earlier != null && earlier.state() == MdsSession.State.EVICTING
                 ? "blocklisted"
                 : refusal(client, request, access);
         if (refusal != null) {
-            fs.cluster().audit().denied(client, () -> "session: " + refusal);
-            fs.logLimit()
+            cluster.audit().denied(client, () -> "session: " + refusal);
+            cluster.logLimit()
                     .log(
                             peer.name().toString(),
-                            fs.log()::warn,
+                            cluster.log()::warn,
                             () -> "client session of " + peer.name() + " denied: " + CommandInvocation.shown(refusal));
             accountOf(client)
                     .send(
@@ -181,22 +209,21 @@ final class SessionMap {
         }
         Map<String, String> metadata = new TreeMap<>(request.metadata());
         metadata.put(MdsSession.ENTITY, peer.name().toString());
-        MdsSession session =
-                new MdsSession(fs, peer.globalId(), client.peerAddrs().front(), metadata, request.features());
-        session.attach(client, access.withLinksIn(fs.cache()));
-        session.open(fs.nanoTime());
+        MdsSession session = factory.create(peer.globalId(), client.peerAddrs().front(), metadata, request.features());
+        session.attach(client, access.withLinksIn(cache));
+        session.open(reactor.clock().nanoTime());
         byId.put(session.id, session);
-        fs.numbers().replenish(session);
+        numbers.replenish(session);
         session.changed();
-        session.dependOn(fs.journal().openBatch());
+        session.dependOn(journal.openBatch());
         session.send(opened(session));
     }
 
     private @Nullable String refusal(Connection client, ClientSession request, ClientPermissions access) {
         Map<String, String> metadata = request.metadata();
         String root = metadata.getOrDefault("root", "/");
-        long missing = (fs.map().requiredClientFeatures() | ClientSession.REPLY_ENCODING) & ~request.features();
-        if (fs.map().has(MdsMap.REFUSE_CLIENT_SESSION)) {
+        long missing = (cluster.mdsMap().requiredClientFeatures() | ClientSession.REPLY_ENCODING) & ~request.features();
+        if (cluster.mdsMap().has(MdsMap.REFUSE_CLIENT_SESSION)) {
             return "new sessions are not permitted, enable again via"
                     + " `ceph fs set <fs_name> refuse_client_session false`";
         } else if (isBlocklisted(client)) {
@@ -213,7 +240,7 @@ final class SessionMap {
             return "missing required features '0x" + Long.toHexString(missing) + "'";
         } else if (MessageMemoryEstimator.of(metadata) > MAX_METADATA_BYTES) {
             return "the client's metadata is too large";
-        } else if (accountOf(client).sessions().size() >= fs.settings().limits().sessionsPerKey()) {
+        } else if (accountOf(client).sessions().size() >= settings.limits().sessionsPerKey()) {
             return "the key has too many sessions";
         }
         return access.mayMount(root) ? null : "non-allowable root '" + root + "'";
@@ -227,7 +254,7 @@ final class SessionMap {
         EntityAddr stated = client.peerAddrs().front();
         CephxKeyResourceUsage account = accountOf(client);
         Stream<EntityAddr> others = Stream.concat(
-                fs.map().daemons().values().stream().flatMap(daemon -> daemon.addrs().list().stream()),
+                cluster.mdsMap().daemons().values().stream().flatMap(daemon -> daemon.addrs().list().stream()),
                 byId.values().stream().filter(other -> other.account != account).map(other -> other.address));
         return stated.nonce() != 0
                 && stated.ip() != null
@@ -244,7 +271,7 @@ final class SessionMap {
     private boolean isAtStatedHost(Connection client, ClientPermissions access) {
         EntityAddr stated = client.peerAddrs().front();
         return stated.host().equals(client.socketAddr().host())
-                || stated.port() == 0 && (access.allowsAll() || fs.settings().allowsTranslatedAddresses());
+                || stated.port() == 0 && (access.allowsAll() || settings.allowsTranslatedAddresses());
     }
 
     /** Closes the session of a client that has flushed everything. */
@@ -256,25 +283,25 @@ final class SessionMap {
     /** Closes a session and tells the client. */
     void dismiss(MdsSession session) {
         end(List.of(session));
-        session.dependOn(fs.journal().openBatch());
+        session.dependOn(journal.openBatch());
         session.send(CLOSED);
     }
 
     /** Evicts a client that may still be running. Its caps go to other clients only after it is blocklisted. */
     void evict(MdsSession session, String why, Runnable then) {
         if (session.state() == MdsSession.State.CLOSED) {
-            fs.reactor().execute(then);
+            reactor.execute(then);
             return;
         }
         if (session.state() != MdsSession.State.EVICTING) {
-            fs.log().warn("evicting client " + session + ", " + why);
+            cluster.log().warn("evicting client " + session + ", " + why);
             session.beginEviction();
         }
-        fs.cluster().blocklist(session.address, () -> {
+        cluster.blocklist(session.address, () -> {
             if (session.state() != MdsSession.State.CLOSED) {
                 endBlocklisted(session);
             }
-            fs.journal().sync(then);
+            journal.sync(then);
         });
     }
 
@@ -302,7 +329,7 @@ final class SessionMap {
      * @param evicted a session that ends even if its blocklist entry has been removed again
      */
     private void endBlocklisted(@Nullable MdsSession evicted) {
-        OsdMap map = fs.cluster().osdMap();
+        OsdMap map = cluster.osdMap();
         List<MdsSession> fenced = byId.values().stream()
                 .filter(session -> session == evicted || map.isBlocklisted(session.address, session.socket()))
                 .toList();
@@ -328,7 +355,7 @@ final class SessionMap {
     }
 
     private boolean isBlocklisted(Connection client) {
-        OsdMap map = fs.cluster().osdMap();
+        OsdMap map = cluster.osdMap();
         return client.peerAddrs().list().stream().anyMatch(stated -> map.isBlocklisted(stated, client.socketAddr()));
     }
 
@@ -343,7 +370,7 @@ final class SessionMap {
             if (session.state() != MdsSession.State.CLOSED) {
                 session.close();
                 byId.remove(session.id);
-                fs.journal().remove(MdsSession.tableOf(fs.journal()), OmapTable.key(session.id));
+                journal.remove(MdsSession.tableOf(journal), OmapTable.key(session.id));
                 caps.addAll(session.caps().values());
                 ids.add(session.id);
             }
@@ -368,7 +395,7 @@ final class SessionMap {
         // Without the address, libcephfs reports that there was no such session.
         IntConsumer reply = errno -> session.send(new ClientReclaimReply(
                 -errno,
-                fs.cluster().osdMap().epoch(),
+                cluster.osdMap().epoch(),
                 errno == 0 && earlier != null ? EntityAddrs.of(earlier.address) : EntityAddrs.NONE));
         if (request.flags() != ClientReclaim.RESET) {
             reply.accept(Errno.EOPNOTSUPP);
@@ -387,12 +414,13 @@ final class SessionMap {
     }
 
     private boolean takeReclaim(CephxKeyResourceUsage account) {
-        long restoredAt = Math.max(account.reclaimsRestoredAtNanos(), fs.nanoTime()) + RECLAIM_NANOS;
-        boolean granted = restoredAt - fs.nanoTime() <= RECLAIM_BURST * RECLAIM_NANOS;
+        long restoredAt =
+                Math.max(account.reclaimsRestoredAtNanos(), reactor.clock().nanoTime()) + RECLAIM_NANOS;
+        boolean granted = restoredAt - reactor.clock().nanoTime() <= RECLAIM_BURST * RECLAIM_NANOS;
         if (granted) {
             account.setReclaimsRestoredAtNanos(restoredAt);
             account.charge(1); // An account that uses nothing is forgotten.
-            fs.reactor().schedule(Duration.ofNanos(restoredAt - fs.nanoTime()), () -> account.charge(-1));
+            reactor.schedule(Duration.ofNanos(restoredAt - reactor.clock().nanoTime()), () -> account.charge(-1));
         }
         return granted;
     }

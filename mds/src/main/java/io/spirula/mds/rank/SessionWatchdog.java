@@ -1,5 +1,6 @@
 package io.spirula.mds.rank;
 
+import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.message.HealthChecks;
@@ -10,9 +11,13 @@ import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.request.RequestServer;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.CephxKeyResourceUsage;
+import io.spirula.mds.state.CephxKeyUsageTable;
 import io.spirula.mds.state.ExportedSubtree;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSettings;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.Journal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +36,12 @@ final class SessionWatchdog {
     private static final int MIN_CAPS_PER_CLIENT = 100;
     private static final int MAX_RECALL = 30_000;
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final Journal journal;
+    private final RankClusterAccess cluster;
+    private final Clock clock;
+    private final MdsSettings settings;
+    private final CephxKeyUsageTable accounts;
     private final CoherenceServices coherence;
     private final SessionMap sessions;
     private final RequestServer server;
@@ -45,12 +55,24 @@ final class SessionWatchdog {
     private long lastTickNanos;
     private long newestBatchAtLastTick;
 
-    SessionWatchdog(RankContext fs, CoherenceServices coherence, SessionMap sessions, RequestServer server) {
-        this.fs = fs;
-        this.coherence = coherence;
-        this.sessions = sessions;
-        this.server = server;
-        attentiveSinceNanos = fs.nanoTime();
+    SessionWatchdog(
+            FileTree tree,
+            Journal journal,
+            RankClusterAccess cluster,
+            Clock clock,
+            MdsSettings settings,
+            CephxKeyUsageTable accounts,
+            RankClients clients) {
+        this.tree = tree;
+        this.journal = journal;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.settings = settings;
+        this.accounts = accounts;
+        coherence = clients.coherence();
+        sessions = clients.sessions();
+        server = clients.server();
+        attentiveSinceNanos = clock.nanoTime();
         lastTickNanos = attentiveSinceNanos;
     }
 
@@ -60,13 +82,13 @@ final class SessionWatchdog {
      * @param laggy whether this daemon itself may be cut off, so that the clients' timeouts restart
      */
     void tick(boolean laggy) {
-        long now = fs.nanoTime();
-        if (laggy || now - lastTickNanos > fs.settings().beaconGrace().toNanos()) {
+        long now = clock.nanoTime();
+        if (laggy || now - lastTickNanos > settings.beaconGrace().toNanos()) {
             attentiveSinceNanos = now;
         }
         excuseRevocations(now - lastTickNanos);
         lastTickNanos = now;
-        Duration autoclose = Duration.ofSeconds(fs.map().sessionAutocloseSeconds());
+        Duration autoclose = Duration.ofSeconds(cluster.mdsMap().sessionAutocloseSeconds());
         for (MdsSession session : sessions.all()) {
             if (session.isOpen() && isOlder(session.renewedAtNanos(), autoclose)) {
                 evictSilent(session);
@@ -84,12 +106,12 @@ final class SessionWatchdog {
      * eviction would lose the client's data.
      */
     private void excuseRevocations(long nanos) {
-        boolean stalled = !fs.journal().isDurable(newestBatchAtLastTick);
-        newestBatchAtLastTick = fs.journal().newestBatch();
+        boolean stalled = !journal.isDurable(newestBatchAtLastTick);
+        newestBatchAtLastTick = journal.newestBatch();
         if (stalled) {
             coherence.realms().barrier().excuse(nanos);
         }
-        OsdMap map = fs.cluster().osdMap();
+        OsdMap map = cluster.osdMap();
         boolean impaired = map.has(OsdMapFlag.PAUSERD)
                 || map.has(OsdMapFlag.PAUSEWR)
                 || IntStream.range(0, map.maxOsd()).anyMatch(osd -> map.isIn(osd) && map.isDown(osd));
@@ -101,23 +123,23 @@ final class SessionWatchdog {
     }
 
     private boolean isOlder(long sinceNanos, Duration limit) {
-        return fs.nanoTime() - Math.max(sinceNanos, attentiveSinceNanos) > limit.toNanos();
+        return clock.nanoTime() - Math.max(sinceNanos, attentiveSinceNanos) > limit.toNanos();
     }
 
     private void evictSilent(MdsSession session) {
-        long seconds = (fs.nanoTime() - session.renewedAtNanos()) / 1_000_000_000;
+        long seconds = (clock.nanoTime() - session.renewedAtNanos()) / 1_000_000_000;
         sessions.evict(session, "which has been unresponsive for " + seconds + " seconds", () -> {});
     }
 
     private void watch(Cap cap) {
         MdsSession session = cap.session;
-        Duration timeout = Duration.ofSeconds(fs.map().sessionTimeoutSeconds());
+        Duration timeout = Duration.ofSeconds(cluster.mdsMap().sessionTimeoutSeconds());
         if (!session.isOpen()) {
             return;
         }
         if (coherence.caps().dropIfExpired(cap)) {
             coherence.caps().reevaluate(cap.inode);
-        } else if (isOlder(session.renewedAtNanos(), session.timeout(fs.map()))) {
+        } else if (isOlder(session.renewedAtNanos(), session.timeout(cluster.mdsMap()))) {
             evictSilent(session);
         } else if (isOlder(cap.revokedAtNanos(), patienceFor(cap))) {
             String bits = CapBits.text(cap.held() & ~cap.issued());
@@ -130,7 +152,7 @@ final class SessionWatchdog {
 
     /** Evicts a client that does not answer a FLUSHMSG. Rank 0 waits longer, because no request needs its exports. */
     private void watchFlush(MdsSession session, long sinceNanos) {
-        Duration patience = fs.subtrees().self == 0 ? fs.settings().revokeTimeout() : session.timeout(fs.map());
+        Duration patience = tree.subtrees().self == 0 ? settings.revokeTimeout() : session.timeout(cluster.mdsMap());
         if (session.isOpen() && isOlder(sinceNanos, patience)) {
             sessions.evict(session, "which holds up the migration of a subtree", () -> {});
         }
@@ -141,25 +163,25 @@ final class SessionWatchdog {
      * before, are not aborted and keep their subtree frozen, and the client has nothing to flush for them.
      */
     private Duration patienceFor(Cap cap) {
-        Duration sessionTimeout = cap.session.timeout(fs.map());
+        Duration sessionTimeout = cap.session.timeout(cluster.mdsMap());
         ExportedSubtree subtree =
-                fs.subtrees().isMoving(cap.inode) ? fs.subtrees().of(cap.inode) : null;
+                tree.subtrees().isMoving(cap.inode) ? tree.subtrees().of(cap.inode) : null;
         boolean keepsFrozen = subtree != null
                 && (subtree.phase() == ExportedSubtree.MigrationState.ARRIVING || subtree.isLaggard(cap.session));
-        Duration usual = fs.settings().revokeTimeout();
+        Duration usual = settings.revokeTimeout();
         return keepsFrozen && sessionTimeout.compareTo(usual) < 0 ? sessionTimeout : usual;
     }
 
     /** Trims the cache, and recalls from each client its share of the caps that keep the cache above its limit. */
     private void trim() {
-        long limit = Math.min(fs.settings().cacheItems(), fs.cache().capacity());
-        fs.cache().trim(limit * 9 / 10);
-        long excess = Math.max(0, fs.cache().size() - limit * 19 / 20);
+        long limit = Math.min(settings.cacheItems(), tree.cache().capacity());
+        tree.cache().trim(limit * 9 / 10);
+        long excess = Math.max(0, tree.cache().size() - limit * 19 / 20);
         for (MdsSession session : sessions.all()) {
             long held = session.caps().size();
-            long share = Math.ceilDiv(excess * held, Math.max(1, fs.cache().inodeCount()));
+            long share = Math.ceilDiv(excess * held, Math.max(1, tree.cache().inodeCount()));
             share = Math.max(share, (long) Math.ceil(held * session.account.excess()));
-            long keep = Math.min(held - share, fs.settings().capsPerClient());
+            long keep = Math.min(held - share, settings.capsPerClient());
             keep = Math.max(keep, Math.max(held - MAX_RECALL, session.account.isFull() ? 1 : MIN_CAPS_PER_CLIENT));
             if (keep < held && session.isOpen()) {
                 session.send(new ClientSession(ClientSession.RECALL_STATE, 0, Instant.EPOCH, (int) keep, Map.of(), 0));
@@ -173,7 +195,7 @@ final class SessionWatchdog {
             String text = "Client " + session + " failing to respond to capability release";
             metrics.add(warning(MdsHealthMetric.CLIENT_LATE_RELEASE, text));
         });
-        fs.accounts().all().stream()
+        accounts.all().stream()
                 .filter(CephxKeyResourceUsage::isFull)
                 .limit(10)
                 .forEach(account -> metrics.add(warning(
@@ -183,16 +205,15 @@ final class SessionWatchdog {
         if (slow > 0) {
             metrics.add(warning(MdsHealthMetric.SLOW_REQUEST, slow + " slow requests are blocked > 30 secs"));
         }
-        if (fs.journal().isBehind()) {
-            metrics.add(warning(
-                    MdsHealthMetric.TRIM, "Behind on trimming (" + fs.journal().segmentCount() + " segments)"));
+        if (journal.isBehind()) {
+            metrics.add(warning(MdsHealthMetric.TRIM, "Behind on trimming (" + journal.segmentCount() + " segments)"));
         }
-        if (fs.cache().size() > fs.settings().cacheItems() * 3 / 2) {
-            String size = fs.cache().size() + "/" + fs.settings().cacheItems();
+        if (tree.cache().size() > settings.cacheItems() * 3 / 2) {
+            String size = tree.cache().size() + "/" + settings.cacheItems();
             metrics.add(warning(MdsHealthMetric.CACHE_OVERSIZED, "MDS cache is too large (" + size + " inodes)"));
         }
-        fs.damage().clearSnapshots(id -> fs.snapshots().get(id) == null);
-        String damage = fs.damage().summary();
+        tree.damage().clearSnapshots(id -> tree.snapshots().get(id) == null);
+        String damage = tree.damage().summary();
         if (!damage.isEmpty()) {
             metrics.add(new MdsHealthMetric(
                     MdsHealthMetric.DAMAGE,

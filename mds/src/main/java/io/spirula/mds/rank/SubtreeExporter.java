@@ -2,15 +2,19 @@ package io.spirula.mds.rank;
 
 import static java.util.Objects.requireNonNull;
 
+import io.spirula.common.env.Clock;
 import io.spirula.mds.caps.CapMigrationNotifier;
 import io.spirula.mds.caps.FileLocks;
 import io.spirula.mds.caps.SnapTraceBarrier;
 import io.spirula.mds.request.FsChangeHookInvoker;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ExportedSubtree;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MemoryLimits;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.Journal;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,8 +39,13 @@ final class SubtreeExporter implements Runnable {
     /** The longest time for which subtrees stay frozen for clients that do not release their caps. */
     private static final long FREEZE_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
 
-    private final Rank rank;
-    private final RankContext fs;
+    private final FileTree tree;
+    private final Journal journal;
+    private final RankClusterAccess cluster;
+    private final Clock clock;
+    private final MemoryLimits limits;
+    private final RankClients clients;
+    private final SubtreeMigrator migrator;
     private final SnapTraceBarrier barrier;
     private final PeerRank peer;
     private final List<ExportedSubtree> subtrees;
@@ -55,27 +64,41 @@ final class SubtreeExporter implements Runnable {
     private long nextIntroductionNanos = Long.MIN_VALUE;
     private boolean decided;
 
-    SubtreeExporter(Rank rank, PeerRank peer, List<ExportedSubtree> subtrees) {
-        this.rank = rank;
+    SubtreeExporter(
+            FileTree tree,
+            Journal journal,
+            RankClusterAccess cluster,
+            Clock clock,
+            MemoryLimits limits,
+            RankClients clients,
+            SubtreeMigrator migrator,
+            PeerRank peer,
+            List<ExportedSubtree> subtrees) {
         this.peer = peer;
         this.subtrees = subtrees;
-        fs = rank.fs;
-        barrier = rank.coherence.realms().barrier();
-        isReturn = fs.subtrees().self != 0;
-        startNanos = fs.nanoTime();
+        this.tree = tree;
+        this.journal = journal;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.limits = limits;
+        this.clients = clients;
+        this.migrator = migrator;
+        barrier = clients.coherence().realms().barrier();
+        isReturn = tree.subtrees().self != 0;
+        startNanos = clock.nanoTime();
     }
 
     void start() {
-        fs.subtrees().put(subtrees, ExportedSubtree.MigrationState.LEAVING);
-        for (Inode inode : rank.migrator.inodesOf(subtrees)) {
+        tree.subtrees().put(subtrees, ExportedSubtree.MigrationState.LEAVING);
+        for (Inode inode : migrator.inodesOf(subtrees)) {
             if (inode.attributes().isDirectory()) {
                 directories.add(inode.ino);
             }
             busy.add(inode);
             caps.addAll(inode.caps());
-            rank.coherence.caps().revokeForExport(inode);
+            clients.coherence().caps().revokeForExport(inode);
         }
-        rank.coherence.leases().revokeAll(directories, this);
+        clients.coherence().leases().revokeAll(directories, this);
         flushing.addAll(barrier.flush(subtrees));
         run();
     }
@@ -89,13 +112,13 @@ final class SubtreeExporter implements Runnable {
         flushing.removeIf(session -> !barrier.isFlushing(session));
         if (!peer.isReady() || !isReturn && subtrees.stream().anyMatch(subtree -> subtree.isRecalled())) {
             abort();
-        } else if (!isReturn && fs.nanoTime() - startNanos > FREEZE_TIMEOUT_NANOS) {
+        } else if (!isReturn && clock.nanoTime() - startNanos > FREEZE_TIMEOUT_NANOS) {
             abort();
-            rank.migrator.postpone(subtrees, "a client or an OSD blocks their export");
-        } else if (isReturn && fs.nanoTime() - startNanos > FREEZE_TIMEOUT_NANOS && addLaggards()) {
+            migrator.postpone(subtrees, "a client or an OSD blocks their export");
+        } else if (isReturn && clock.nanoTime() - startNanos > FREEZE_TIMEOUT_NANOS && addLaggards()) {
             abort();
         } else if (CapMigrationNotifier.awaitIdle(busy, this)
-                && rank.coherence.leases().revokeAll(directories, this)
+                && clients.coherence().leases().revokeAll(directories, this)
                 && flushing.isEmpty()) {
             caps.removeIf(cap -> cap.session.capOn(cap.inode.ino) != cap);
             if (!isReturn
@@ -115,21 +138,21 @@ final class SubtreeExporter implements Runnable {
     private boolean addLaggards() {
         List<Cap> held = busy.stream()
                 .flatMap(inode -> inode.caps().stream())
-                .filter(cap -> cap.isRevoking() && !fs.subtrees().isOfLaggard(cap))
+                .filter(cap -> cap.isRevoking() && !tree.subtrees().isOfLaggard(cap))
                 .toList();
         held.forEach(
-                cap -> fs.subtrees().addLaggard(requireNonNull(fs.subtrees().of(cap.inode)), cap.session));
+                cap -> tree.subtrees().addLaggard(requireNonNull(tree.subtrees().of(cap.inode)), cap.session));
         String awaited = held.isEmpty() ? null : held.getFirst().session + " releases inode " + held.getFirst().inode;
         for (MdsSession session : flushing) {
             for (ExportedSubtree subtree : subtrees) {
                 if (barrier.concerns(session, subtree) && !subtree.isLaggard(session)) {
-                    fs.subtrees().addLaggard(subtree, session);
+                    tree.subtrees().addLaggard(subtree, session);
                     awaited = awaited == null ? session + " answers" : awaited;
                 }
             }
         }
         if (awaited != null) {
-            fs.log().warn("rank " + fs.subtrees().self + " keeps a subtree until client " + awaited);
+            cluster.log().warn("rank " + tree.subtrees().self + " keeps a subtree until client " + awaited);
         }
         return awaited != null;
     }
@@ -163,16 +186,18 @@ final class SubtreeExporter implements Runnable {
                 .filter(cap -> moves(cap) && !peer.hasSession(cap.session))
                 .forEach(cap -> strangers.put(cap.session, cap));
         caps.stream().filter(cap -> cap.wanted() == 0).forEach(cap -> strangers.replace(cap.session, cap));
-        if (strangers.isEmpty() || fs.nanoTime() < nextIntroductionNanos) {
+        if (strangers.isEmpty() || clock.nanoTime() < nextIntroductionNanos) {
             return strangers.isEmpty();
         }
-        if (isReturn && ++introductions > fs.map().sessionTimeoutSeconds()) {
-            strangers.keySet().forEach(s -> rank.sessions.evict(s, "which opens no session with rank 0", () -> {}));
+        if (isReturn && ++introductions > cluster.mdsMap().sessionTimeoutSeconds()) {
+            strangers
+                    .keySet()
+                    .forEach(s -> clients.sessions().evict(s, "which opens no session with rank 0", () -> {}));
         } else {
             // The acknowledgements of flushes go first. A client is not to blame for the time that this takes.
             nextIntroductionNanos = Long.MAX_VALUE;
-            fs.journal().sync(() -> {
-                nextIntroductionNanos = fs.nanoTime() + 1_000_000_000;
+            journal.sync(() -> {
+                nextIntroductionNanos = clock.nanoTime() + 1_000_000_000;
                 strangers.values().forEach(this::introduce);
             });
         }
@@ -181,7 +206,7 @@ final class SubtreeExporter implements Runnable {
 
     private void introduce(Cap cap) {
         if (!decided && peer.isHeard() && cap.session.capOn(cap.inode.ino) == cap) {
-            rank.capMigration.introduce(cap, peer.rank);
+            clients.coherence().migration().introduce(cap, peer.rank);
             busy.add(cap.inode); // The kernel warns if the other rank's import overtakes this rank's.
         }
     }
@@ -191,18 +216,17 @@ final class SubtreeExporter implements Runnable {
      * refused, so it evicts clients instead, those of the keys with the most locks first.
      */
     private boolean locksFit() {
-        Map<Long, Long> counts = rank.coherence.locks().countByClient(numbersOf(rank.migrator.inodesOf(subtrees)));
-        long excess = counts.values().stream().mapToLong(Long::longValue).sum()
-                - fs.settings().limits().locksPerMigration();
+        Map<Long, Long> counts = clients.coherence().locks().countByClient(numbersOf(migrator.inodesOf(subtrees)));
+        long excess = counts.values().stream().mapToLong(Long::longValue).sum() - limits.locksPerMigration();
         if (excess <= 0) {
             return true;
         }
         if (!isReturn) {
             abort();
-            rank.migrator.postpone(subtrees, "they have too many file locks");
+            migrator.postpone(subtrees, "they have too many file locks");
             return false;
         }
-        List<MdsSession> holders = rank.sessions.all().stream()
+        List<MdsSession> holders = clients.sessions().all().stream()
                 .filter(session -> counts.containsKey(session.id))
                 .sorted(Comparator.comparing(MdsSession::isOpen)
                         .thenComparingLong(session -> -session.account.lockCount())
@@ -210,7 +234,7 @@ final class SubtreeExporter implements Runnable {
                 .toList();
         for (MdsSession holder : holders) {
             if (excess > 0 && holder.isOpen()) {
-                rank.sessions.evict(holder, "whose file locks do not fit into a migration", () -> {});
+                clients.sessions().evict(holder, "whose file locks do not fit into a migration", () -> {});
             }
             excess -= counts.getOrDefault(holder.id, 0L);
         }
@@ -224,7 +248,7 @@ final class SubtreeExporter implements Runnable {
     private void abort() {
         decided = true;
         peer.aborted();
-        rank.migrator.thaw(subtrees);
+        migrator.thaw(subtrees);
     }
 
     private void handOver() {
@@ -236,28 +260,28 @@ final class SubtreeExporter implements Runnable {
                 .map(cap -> new SubtreeExportRecord.ExportedCap(
                         cap.session.id, cap.inode.ino, cap.id, cap.wanted(), cap.isWritable()))
                 .toList();
-        caps.forEach(rank.coherence.caps()::forget);
-        List<Inode> inodes = rank.migrator.inodesOf(subtrees);
-        List<FileLocks.FileLockOnInode> locks = rank.coherence.locks().removeFiles(numbersOf(inodes));
+        caps.forEach(clients.coherence().caps()::forget);
+        List<Inode> inodes = migrator.inodesOf(subtrees);
+        List<FileLocks.FileLockOnInode> locks = clients.coherence().locks().removeFiles(numbersOf(inodes));
         if (isReturn) {
             barrier.forget(subtrees);
-            fs.subtrees().remove(subtrees);
-            fs.cache().migrated(inodes);
-            fs.cache()
-                    .migrated(fs.cache()
-                            .select(copy -> copy.isReplica() && !fs.subtrees().keepsReplicaOf(copy.ino)));
-            List.copyOf(fs.damage().all().keySet()).forEach(fs.damage()::clear);
+            tree.subtrees().remove(subtrees);
+            tree.cache().migrated(inodes);
+            tree.cache()
+                    .migrated(tree.cache()
+                            .select(copy -> copy.isReplica() && !tree.subtrees().keepsReplicaOf(copy.ino)));
+            List.copyOf(tree.damage().all().keySet()).forEach(tree.damage()::clear);
         } else {
             subtrees.forEach(s -> s.setCounted(
-                    requireNonNull(fs.cache().cached(s.root)).attributes().tree()));
-            fs.subtrees().put(subtrees, ExportedSubtree.MigrationState.AWAY);
-            fs.cache().migrated(inodes);
+                    requireNonNull(tree.cache().cached(s.root)).attributes().tree()));
+            tree.subtrees().put(subtrees, ExportedSubtree.MigrationState.AWAY);
+            tree.cache().migrated(inodes);
         }
-        long number = fs.subtrees().advanceClock(0);
+        long number = tree.subtrees().advanceClock(0);
         var handover = new SubtreeExportRecord(
-                number, rank.server.version(), fs.cluster().osdMap().epoch(), subtrees, claims, locks);
-        fs.journal().flush(() -> {
-            subtrees.forEach(isReturn ? fs.subtrees()::erase : fs.subtrees()::store);
+                number, clients.server().version(), cluster.osdMap().epoch(), subtrees, claims, locks);
+        journal.flush(() -> {
+            subtrees.forEach(isReturn ? tree.subtrees()::erase : tree.subtrees()::store);
             peer.commit(handover);
         });
     }

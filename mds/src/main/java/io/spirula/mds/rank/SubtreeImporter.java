@@ -1,14 +1,18 @@
 package io.spirula.mds.rank;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.mds.caps.CapMigrationNotifier;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ExportedSubtree;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.MemoryLimits;
 import io.spirula.mds.state.NamespaceMutator;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.RankStorage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -23,36 +27,55 @@ import org.jspecify.annotations.Nullable;
 final class SubtreeImporter implements Runnable {
     private static final int MAX_INODES_IN_FLIGHT = 256;
 
-    private final Rank rank;
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
+    private final MemoryLimits limits;
+    private final RankClients clients;
+    private final SubtreeMigrator migrator;
     private final PeerRank peer;
     private final SubtreeExportRecord handover;
     private final boolean isReturn;
     private final List<ExportedSubtree> subtrees;
     private final Deque<Inode> busy = new ArrayDeque<>();
 
-    SubtreeImporter(Rank rank, PeerRank peer, SubtreeExportRecord handover) {
-        this.rank = rank;
+    SubtreeImporter(
+            FileTree tree,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            MemoryLimits limits,
+            RankClients clients,
+            SubtreeMigrator migrator,
+            PeerRank peer,
+            SubtreeExportRecord handover) {
         this.peer = peer;
         this.handover = handover;
-        fs = rank.fs;
-        isReturn = fs.subtrees().self == 0;
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        this.limits = limits;
+        this.clients = clients;
+        this.migrator = migrator;
+        isReturn = tree.subtrees().self == 0;
         subtrees = isReturn
                 ? handover.subtrees().stream()
-                        .map(s -> fs.subtrees().get(s.id))
+                        .map(s -> tree.subtrees().get(s.id))
                         .filter(Objects::nonNull)
                         .toList()
                 : handover.subtrees();
     }
 
     void start() {
-        if (fs.cluster().osdMap().epoch() < handover.osdMapEpoch()) {
-            fs.cluster().withNewestOsdMap(this::start);
+        if (cluster.osdMap().epoch() < handover.osdMapEpoch()) {
+            cluster.withNewestOsdMap(this::start);
         } else {
-            fs.backedUpTables().read(OmapTable.GLOBALS, globals -> {
-                fs.reads().load(globals);
+            storage.backedUpTables().read(OmapTable.GLOBALS, globals -> {
+                tree.cache().reads().load(globals);
                 if (!isReturn) { // Rank 0 changes only the snapshots of the subtrees that it has.
-                    fs.snapshots().load(globals);
+                    tree.snapshots().load(globals);
                 }
                 load();
             });
@@ -60,17 +83,17 @@ final class SubtreeImporter implements Runnable {
     }
 
     private void load() {
-        rank.coherence.caps().raiseEpochBarrier(handover.osdMapEpoch());
-        rank.server.continueVersions(handover.version());
-        fs.subtrees().advanceClock(handover.number());
-        fs.subtrees().put(subtrees, ExportedSubtree.MigrationState.ARRIVING);
-        fs.cache()
+        clients.coherence().caps().raiseEpochBarrier(handover.osdMapEpoch());
+        clients.server().continueVersions(handover.version());
+        tree.subtrees().advanceClock(handover.number());
+        tree.subtrees().put(subtrees, ExportedSubtree.MigrationState.ARRIVING);
+        tree.cache()
                 .migrated(subtrees.stream()
-                        .map(s -> fs.cache().cached(s.root))
+                        .map(s -> tree.cache().cached(s.root))
                         .filter(Objects::nonNull)
                         .toList());
         // A flush may change the statistics, so the roots come first.
-        fs.cache().visit(MAX_INODES_IN_FLIGHT, subtrees, subtree -> subtree.root, this::take, this::loadClaims);
+        tree.cache().visit(MAX_INODES_IN_FLIGHT, subtrees, subtree -> subtree.root, this::take, this::loadClaims);
     }
 
     private void loadClaims() {
@@ -82,14 +105,14 @@ final class SubtreeImporter implements Runnable {
      * memory share at this rank.
      */
     private void loadClaim(SubtreeExportRecord.ExportedCap claim, Runnable done) {
-        MdsSession session = rank.sessions.open(claim.client());
+        MdsSession session = clients.sessions().open(claim.client());
         if (session == null || session.account.isOverdrawn()) {
-            fs.reactor().execute(done);
+            reactor.execute(done);
             return;
         }
-        fs.cache().find(claim.ino(), inode -> {
+        tree.cache().find(claim.ino(), inode -> {
             take(claim, inode);
-            fs.reactor().execute(done);
+            reactor.execute(done);
         });
     }
 
@@ -98,7 +121,7 @@ final class SubtreeImporter implements Runnable {
             subtree.markRecalled(); // Rank 0 deals with the damage.
         } else if (isReturn && root.parent() != null) {
             NamespaceMutator.weighBranch(root);
-            rank.migrator.count(subtree, root.parent(), root.attributes().tree());
+            migrator.count(subtree, root.parent(), root.attributes().tree());
         }
     }
 
@@ -107,17 +130,17 @@ final class SubtreeImporter implements Runnable {
      * is deleted.
      */
     private void take(SubtreeExportRecord.ExportedCap claim, @Nullable Inode inode) {
-        MdsSession session = rank.sessions.open(claim.client());
+        MdsSession session = clients.sessions().open(claim.client());
         if (inode != null
                 && session != null
                 && (inode.isDeleted() ? !session.account.isOverdrawn() : session.account.hasRoomForImport())
-                && fs.subtrees().isMoving(inode)) {
-            Cap cap = rank.coherence.caps().importCap(session, inode);
+                && tree.subtrees().isMoving(inode)) {
+            Cap cap = clients.coherence().caps().importCap(session, inode);
             cap.setWanted(claim.wanted());
             if (claim.writable()) {
                 cap.permitWrites();
             }
-            rank.capMigration.adopt(cap, peer.rank, claim.capId());
+            clients.coherence().migration().adopt(cap, peer.rank, claim.capId());
             busy.add(inode);
         }
     }
@@ -127,13 +150,13 @@ final class SubtreeImporter implements Runnable {
      * could pile up locks at one rank by taking them at another one.
      */
     private void evictLockHoarders() {
-        long most = 2 * fs.settings().limits().locksPerKey();
+        long most = 2 * limits.locksPerKey();
         handover.locks().stream()
-                .map(held -> rank.sessions.open(held.lock().client()))
+                .map(held -> clients.sessions().open(held.lock().client()))
                 .filter(session -> session != null && session.account.lockCount() > most)
                 .distinct()
                 .toList()
-                .forEach(session -> rank.sessions.evict(session, "whose key has too many file locks", () -> {}));
+                .forEach(session -> clients.sessions().evict(session, "whose key has too many file locks", () -> {}));
     }
 
     /** Completes the import, if all clients have answered. */
@@ -143,13 +166,13 @@ final class SubtreeImporter implements Runnable {
             return;
         }
         handover.locks().stream()
-                .filter(held -> rank.sessions.open(held.lock().client()) != null)
-                .forEach(held -> rank.coherence.locks().restore(held.ino(), held.rule(), held.lock()));
+                .filter(held -> clients.sessions().open(held.lock().client()) != null)
+                .forEach(held -> clients.coherence().locks().restore(held.ino(), held.rule(), held.lock()));
         evictLockHoarders();
-        subtrees.forEach(isReturn ? fs.subtrees()::erase : fs.subtrees()::store);
+        subtrees.forEach(isReturn ? tree.subtrees()::erase : tree.subtrees()::store);
         peer.take(handover.number());
-        fs.journal().sync(() -> {
-            rank.migrator.thaw(subtrees);
+        storage.journal().sync(() -> {
+            migrator.thaw(subtrees);
             peer.imported();
         });
     }

@@ -5,15 +5,19 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.mds.request.FsChangeHookInvoker;
 import io.spirula.mds.state.ExportPin;
 import io.spirula.mds.state.ExportedSubtree;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSettings;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.SubtreeMap;
+import io.spirula.mds.store.RankStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +57,14 @@ final class SubtreeMigrator {
         }
     }
 
-    private final Rank rank;
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
+    private final MdsSettings settings;
+    private final RankClients clients;
+    private final QuiesceAgent quiescer;
+    private final BooleanSupplier isScrubbing;
     private final SubtreeMap subtrees;
     private final SortedMap<Integer, PeerRank> peers = new TreeMap<>();
     private final Map<Long, ReexportBackoff> delays = new HashMap<>();
@@ -70,10 +81,24 @@ final class SubtreeMigrator {
     private long reportedBatch;
     private boolean stopping;
 
-    SubtreeMigrator(Rank rank) {
-        this.rank = rank;
-        fs = rank.fs;
-        subtrees = fs.subtrees();
+    SubtreeMigrator(
+            FileTree tree,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            MdsSettings settings,
+            RankClients clients,
+            QuiesceAgent quiescer,
+            BooleanSupplier isScrubbing) {
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        this.settings = settings;
+        this.clients = clients;
+        this.quiescer = quiescer;
+        this.isScrubbing = isScrubbing;
+        subtrees = tree.subtrees();
     }
 
     void load(Map<Bytes, Bytes> stored) {
@@ -83,19 +108,38 @@ final class SubtreeMigrator {
         subtrees.all().stream()
                 .map(subtree -> subtree.rank)
                 .distinct()
-                .filter(other -> !fs.map().in().contains(other))
-                .forEach(other -> fs.log()
+                .filter(other -> !cluster.mdsMap().in().contains(other))
+                .forEach(other -> cluster.log()
                         .error("rank " + other + " holds subtrees, but does not exist: set max_mds to " + (other + 1)));
     }
 
     private PeerRank peer(int number) {
-        return peers.computeIfAbsent(number, n -> new PeerRank(rank, n, records));
+        return peers.computeIfAbsent(
+                number,
+                n -> new PeerRank(
+                        tree.subtrees(),
+                        storage.journal(),
+                        cluster,
+                        reactor.clock(),
+                        clients.sessions(),
+                        this,
+                        n,
+                        records));
     }
 
     private List<PeerRank> peers() {
         return subtrees.self != 0
                 ? List.of(peer(0))
-                : fs.map().in().tailSet(1).stream().map(this::peer).toList();
+                : cluster.mdsMap().in().tailSet(1).stream().map(this::peer).toList();
+    }
+
+    SubtreeExporter newExporter(PeerRank peer, List<ExportedSubtree> leaving) {
+        return new SubtreeExporter(
+                tree, storage.journal(), cluster, reactor.clock(), settings.limits(), clients, this, peer, leaving);
+    }
+
+    SubtreeImporter newImporter(PeerRank peer, SubtreeExportRecord handover) {
+        return new SubtreeImporter(tree, storage, cluster, reactor, settings.limits(), clients, this, peer, handover);
     }
 
     boolean isHandingOverTo(int other) {
@@ -139,14 +183,15 @@ final class SubtreeMigrator {
 
     void tick() {
         if (subtrees.self == 0) {
-            int ranks = fs.map().maxMds();
+            int ranks = cluster.mdsMap().maxMds();
             subtrees.recall(subtree -> subtree.spread != 0 && subtree.spread != ranks, "a change of max_mds");
-            delays.values().removeIf(delay -> !delay.isRemembered(fs.nanoTime()));
+            delays.values()
+                    .removeIf(delay -> !delay.isRemembered(reactor.clock().nanoTime()));
             exportUsedPins(ranks);
             subtrees.all().forEach(this::reportQuotas);
         } else {
             List.copyOf(subtrees.all()).forEach(this::reportRoot);
-            reportedBatch = fs.journal().openBatch();
+            reportedBatch = storage.journal().openBatch();
         }
         ticks++;
         advance();
@@ -168,26 +213,27 @@ final class SubtreeMigrator {
                     .filter(subtree -> !heldUp.contains(subtree))
                     .toList();
             if (!recalled.isEmpty()) {
-                long patienceNanos =
-                        Duration.ofSeconds(fs.map().sessionTimeoutSeconds()).toNanos();
-                if (rank.server.blocksExports() && fs.nanoTime() - unhinderedAtNanos < patienceNanos) {
+                long patienceNanos = Duration.ofSeconds(cluster.mdsMap().sessionTimeoutSeconds())
+                        .toNanos();
+                if (clients.server().blocksExports()
+                        && reactor.clock().nanoTime() - unhinderedAtNanos < patienceNanos) {
                     return;
                 }
                 peer(0).export(firstOf(recalled));
             }
         }
-        unhinderedAtNanos = fs.nanoTime();
+        unhinderedAtNanos = reactor.clock().nanoTime();
     }
 
     /** Returns the subtrees whose return waits for a laggard. They are served to all other clients meanwhile. */
     private Set<ExportedSubtree> heldUp() {
         Set<ExportedSubtree> heldUp = new HashSet<>();
         if (subtrees.hasLaggards()) {
-            rank.coherence.caps().revoking().stream()
+            clients.coherence().caps().revoking().stream()
                     .filter(cap -> cap.isRevoking() && subtrees.isOfLaggard(cap))
                     .forEach(cap -> heldUp.add(requireNonNull(subtrees.of(cap.inode))));
             for (MdsSession session :
-                    rank.coherence.realms().barrier().flushingSinceNanos().keySet()) {
+                    clients.coherence().realms().barrier().flushingSinceNanos().keySet()) {
                 subtrees.all().stream()
                         .filter(subtree -> subtree.isLaggard(session))
                         .forEach(heldUp::add);
@@ -209,22 +255,24 @@ final class SubtreeMigrator {
     }
 
     private void exportUsedPins(int ranks) {
-        if (rank.server.usedPins().isEmpty() || rank.runningScrub != null || rank.server.blocksExports()) {
+        if (clients.server().usedPins().isEmpty()
+                || isScrubbing.getAsBoolean()
+                || clients.server().blocksExports()) {
             return;
         }
         SortedMap<Integer, List<ExportedSubtree>> chosen = new TreeMap<>();
-        long freeLevels = fs.settings().limits().subtreeLevels()
+        long freeLevels = settings.limits().subtreeLevels()
                 - subtrees.all().stream()
                         .mapToLong(subtree -> subtree.path().size())
                         .sum();
-        for (long ino : List.copyOf(rank.server.usedPins())) {
+        for (long ino : List.copyOf(clients.server().usedPins())) {
             ExportPin pin = pinOf(ino, ranks);
             if (pin == null) {
-                rank.server.usedPins().remove(ino);
+                clients.server().usedPins().remove(ino);
             } else if (subtrees.isAncestor(ino)) {
                 subtrees.recall(subtree -> subtree.isIn(ino), "a pin above");
             } else if (peer(pin.rank()).mayExport() && !isDelayed(ino)) {
-                rank.server.usedPins().remove(ino);
+                clients.server().usedPins().remove(ino);
                 List<Inode.ParentDentry> path = pathOf(pin.directory());
                 if (path.size() <= freeLevels) {
                     freeLevels -= path.size();
@@ -246,24 +294,24 @@ final class SubtreeMigrator {
 
     /** Returns a directory's export pin if the directory should be exported now, or else null. */
     private @Nullable ExportPin pinOf(long ino, int ranks) {
-        Inode directory = fs.cache().cached(ino);
+        Inode directory = tree.cache().cached(ino);
         if (directory == null || !subtrees.serves(directory) || FsChangeHookInvoker.keepsEvents(directory)) {
             return null;
         }
         ExportPin pin = ExportPin.above(directory, ranks);
-        return pin != null && pin.directory() == directory && !rank.quiescer.agent.keeps(directory) ? pin : null;
+        return pin != null && pin.directory() == directory && !quiescer.keeps(directory) ? pin : null;
     }
 
     private boolean isDelayed(long directory) {
         ReexportBackoff delay = delays.get(directory);
-        return delay != null && fs.nanoTime() < delay.untilNanos;
+        return delay != null && reactor.clock().nanoTime() < delay.untilNanos;
     }
 
     private void reportFull(Inode pinned) {
-        fs.logLimit()
+        cluster.logLimit()
                 .log(
                         "",
-                        fs.log()::warn,
+                        cluster.log()::warn,
                         () -> "rank 0 keeps the pinned directory " + pinned
                                 + ", because its heap is too small for more subtrees");
     }
@@ -279,7 +327,7 @@ final class SubtreeMigrator {
     /** Returns the cached inodes of some subtrees. */
     List<Inode> inodesOf(List<ExportedSubtree> some) {
         Set<ExportedSubtree> wanted = new HashSet<>(some);
-        return fs.cache().select(inode -> wanted.contains(subtrees.of(inode)));
+        return tree.cache().select(inode -> wanted.contains(subtrees.of(inode)));
     }
 
     /** Unfreezes subtrees after an import or an aborted export, and re-evaluates their caps. */
@@ -287,18 +335,18 @@ final class SubtreeMigrator {
         List<Inode> cached = inodesOf(served);
         if (subtrees.self == 0) {
             subtrees.remove(served);
-            long least = fs.settings().exportPause().toNanos();
+            long least = settings.exportPause().toNanos();
             for (ExportedSubtree subtree : served) {
                 ReexportBackoff last = delays.get(subtree.root);
                 long length = last == null ? least : Math.min(2 * last.lengthNanos, least << MAX_DOUBLINGS);
-                delays.put(subtree.root, new ReexportBackoff(fs.nanoTime() + length, length));
+                delays.put(subtree.root, new ReexportBackoff(reactor.clock().nanoTime() + length, length));
             }
         } else {
             subtrees.put(served, ExportedSubtree.MigrationState.HERE);
         }
-        fs.cache().migrated(List.of());
-        cached.forEach(rank.coherence.caps()::reevaluate);
-        rank.coherence.caps().purgeQueue().start();
+        tree.cache().migrated(List.of());
+        cached.forEach(clients.coherence().caps()::reevaluate);
+        clients.coherence().caps().purgeQueue().start();
     }
 
     /**
@@ -306,20 +354,21 @@ final class SubtreeMigrator {
      * which a client that has blocked the export answers or is evicted.
      */
     void postpone(List<ExportedSubtree> kept, String reason) {
-        long length = fs.settings().revokeTimeout().toNanos();
-        kept.forEach(subtree -> delays.put(subtree.root, new ReexportBackoff(fs.nanoTime() + length, length)));
-        fs.log()
+        long length = settings.revokeTimeout().toNanos();
+        kept.forEach(subtree ->
+                delays.put(subtree.root, new ReexportBackoff(reactor.clock().nanoTime() + length, length)));
+        cluster.log()
                 .warn("rank 0 keeps " + kept.size() + " pinned directories for another "
-                        + fs.settings().revokeTimeout().toSeconds()
+                        + settings.revokeTimeout().toSeconds()
                         + " seconds, because " + reason);
     }
 
     private void reportRoot(ExportedSubtree subtree) {
-        Inode cached = fs.cache().cached(subtree.root);
+        Inode cached = tree.cache().cached(subtree.root);
         if (ticks == 0
                 || (ticks + subtree.id) % REPORT_PERIOD == 0
                 || cached != null && cached.savedIn() >= reportedBatch) {
-            fs.cache().find(subtree.root, root -> {
+            tree.cache().find(subtree.root, root -> {
                 if (root != null) {
                     peer(0).directories.put(subtree.id, encode(root));
                 }
@@ -329,7 +378,7 @@ final class SubtreeMigrator {
 
     private void reportQuotas(ExportedSubtree subtree) {
         for (Inode.ParentDentry link : subtree.path()) {
-            Inode above = fs.cache().cached(link.directory());
+            Inode above = tree.cache().cached(link.directory());
             if (above != null && above.attributes().quota().isSet()) {
                 peer(subtree.rank).directories.put(above.ino, encode(above));
             }
@@ -353,15 +402,15 @@ final class SubtreeMigrator {
     private void take(long id, InodeAttributes attributes) {
         ExportedSubtree subtree = subtrees.self == 0 ? subtrees.get(id) : null;
         Inode copy = subtrees.self != 0
-                ? fs.cache().cached(id)
-                : subtree == null ? null : fs.cache().cached(subtree.root);
+                ? tree.cache().cached(id)
+                : subtree == null ? null : tree.cache().cached(subtree.root);
         if (copy != null && copy.isReplica() && subtree == null) {
             copy.refreshReplica(attributes.tree());
         } else if (copy != null && copy.isReplica()) {
             copy.refreshReplica(attributes);
         }
         if (subtree != null && !attributes.tree().equals(subtree.counted())) {
-            fs.cache().find(subtree.path().getFirst().directory(), parent -> {
+            tree.cache().find(subtree.path().getFirst().directory(), parent -> {
                 if (parent != null && subtree.phase() == ExportedSubtree.MigrationState.AWAY) {
                     count(subtree, parent, attributes.tree());
                 }
@@ -373,9 +422,9 @@ final class SubtreeMigrator {
      * Updates the recursive statistics of the directories above an exported subtree with the subtree's current
      * statistics.
      */
-    void count(ExportedSubtree subtree, Inode parent, RecursiveStats tree) {
-        fs.namespace().count(parent, tree.minus(subtree.counted()));
-        subtree.setCounted(tree);
+    void count(ExportedSubtree subtree, Inode parent, RecursiveStats stats) {
+        tree.namespace().count(parent, stats.minus(subtree.counted()));
+        subtree.setCounted(stats);
         subtrees.store(subtree);
     }
 }

@@ -3,7 +3,8 @@ package io.spirula.mds.rank;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.mds.state.DamageTable;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.SubtreeMap;
+import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.OmapTable;
 import java.util.Map;
 
@@ -11,15 +12,19 @@ import java.util.Map;
 final class UnfinishedRepairFlag {
     private static final Bytes KEY = Bytes.of("unfinished_repair");
 
-    private final RankContext fs;
+    private final SubtreeMap subtrees;
+    private final DamageTable damage;
+    private final Journal journal;
     private boolean isSet;
 
-    UnfinishedRepairFlag(RankContext fs) {
-        this.fs = fs;
+    UnfinishedRepairFlag(SubtreeMap subtrees, DamageTable damage, Journal journal) {
+        this.subtrees = subtrees;
+        this.damage = damage;
+        this.journal = journal;
     }
 
     void load(Map<Bytes, Bytes> globals) {
-        isSet = fs.subtrees().self == 0 && globals.containsKey(KEY);
+        isSet = subtrees.self == 0 && globals.containsKey(KEY);
         report();
     }
 
@@ -31,16 +36,16 @@ final class UnfinishedRepairFlag {
     void set(boolean value) {
         isSet = value;
         if (value) {
-            fs.journal().put(OmapTable.GLOBALS, KEY, Bytes.EMPTY);
+            journal.put(OmapTable.GLOBALS, KEY, Bytes.EMPTY);
         } else {
-            fs.journal().remove(OmapTable.GLOBALS, KEY);
+            journal.remove(OmapTable.GLOBALS, KEY);
         }
     }
 
     /** Adds the unfinished repair to the damage table, as damage of the root, if the flag is set. */
     void report() {
         if (isSet) {
-            fs.damage().report(FilePath.ROOT_INO, DamageTable.Kind.DIRECTORY, "a repair is unfinished: run it again");
+            damage.report(FilePath.ROOT_INO, DamageTable.Kind.DIRECTORY, "a repair is unfinished: run it again");
         }
     }
 }

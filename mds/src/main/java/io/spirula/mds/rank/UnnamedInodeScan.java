@@ -2,11 +2,14 @@ package io.spirula.mds.rank;
 
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.monclient.ClusterLog;
 import io.spirula.mds.caps.CoherenceServices;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.AsyncForEach;
+import io.spirula.mds.store.RankStorage;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,10 @@ final class UnnamedInodeScan {
     private static final int MAX_INODES_IN_FLIGHT = 16;
     private static final int MAX_LOGGED = 100;
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final ClusterLog log;
+    private final Reactor reactor;
     private final CoherenceServices coherence;
     private final MetadataScrub scrub;
     private final LostInodeRecovery salvage;
@@ -34,9 +40,19 @@ final class UnnamedInodeScan {
     /** Whether an inode names a directory that cannot be read, which only a round of repairs can restore. */
     boolean lacksDirectories;
 
-    UnnamedInodeScan(Rank rank, MetadataScrub scrub, LostInodeRecovery salvage) {
-        fs = rank.fs;
-        coherence = rank.coherence;
+    UnnamedInodeScan(
+            FileTree tree,
+            RankStorage storage,
+            ClusterLog log,
+            Reactor reactor,
+            CoherenceServices coherence,
+            MetadataScrub scrub,
+            LostInodeRecovery salvage) {
+        this.tree = tree;
+        this.storage = storage;
+        this.log = log;
+        this.reactor = reactor;
+        this.coherence = coherence;
         this.scrub = scrub;
         this.salvage = salvage;
     }
@@ -46,7 +62,7 @@ final class UnnamedInodeScan {
         lacksDirectories = false;
         BiConsumer<Inode, Runnable> check = (stored, done) -> AsyncForEach.run(
                 1, stored.links().iterator(), (link, next) -> check(stored.ino, link, later(next)), later(done));
-        var tables = new InodeTableScan(fs, Set.of());
+        var tables = new InodeTableScan(tree, storage, Set.of());
         tables.listTables(() -> tables.visit(
                 (inodes, done) -> AsyncForEach.run(MAX_INODES_IN_FLIGHT, inodes.iterator(), check, done), then));
     }
@@ -59,7 +75,7 @@ final class UnnamedInodeScan {
                 done.run();
                 return;
             }
-            fs.cache().find(ino, inode -> {
+            tree.cache().find(ino, inode -> {
                 if (inode == null) {
                     lacksDirectories |= directory == null;
                     done.run();
@@ -75,7 +91,8 @@ final class UnnamedInodeScan {
     }
 
     private boolean hasEntry(@Nullable Inode directory, Inode.ParentDentry link, long ino, Runnable retry) {
-        return directory != null && fs.cache().directories().find(directory, link.name(), InodeStat.HEAD, retry) == ino;
+        return directory != null
+                && tree.cache().directories().find(directory, link.name(), InodeStat.HEAD, retry) == ino;
     }
 
     private void confirm(Inode inode, Inode.ParentDentry link, Runnable done) {
@@ -85,8 +102,8 @@ final class UnnamedInodeScan {
             } else if (directory != null && directory.directory().isDamaged()) {
                 scrub.markDamaged(directory, "is read-only until a scrub repairs it");
                 done.run();
-            } else if (fs.journal().isBehind()) {
-                fs.journal().whenAdvanced(retry);
+            } else if (storage.journal().isBehind()) {
+                storage.journal().whenAdvanced(retry);
             } else if (inode.links().size() > 1) {
                 drop(inode, link, done);
             } else {
@@ -98,7 +115,7 @@ final class UnnamedInodeScan {
     private void drop(Inode inode, Inode.ParentDentry link, Runnable done) {
         Inode.ParentDentry other = inode.links().get(inode.links().getFirst().equals(link) ? 1 : 0);
         var before = inode.links();
-        fs.cache().find(other.directory(), directory -> {
+        tree.cache().find(other.directory(), directory -> {
             if (!inode.links().equals(before)) {
                 confirm(inode, link, done);
                 return;
@@ -106,7 +123,7 @@ final class UnnamedInodeScan {
             if (directory == null) {
                 lacksDirectories = true;
             } else {
-                fs.namespace().dropLostLink(inode, link);
+                tree.namespace().dropLostLink(inode, link);
                 coherence.caps().invalidateLinkCount(inode);
                 announce(inode, link, "keeps its other names");
             }
@@ -118,7 +135,9 @@ final class UnnamedInodeScan {
         salvage.withLostAndFound((found, retry) -> {
             if (found != null && !found.directory().isDamaged() && inode.links().contains(link)) {
                 Bytes name = salvage.freeName(found, Bytes.of(Long.toHexString(inode.ino)), inode.ino, retry);
-                fs.namespace().replaceLostLink(inode, link, found, name, fs.now());
+                tree.namespace()
+                        .replaceLostLink(
+                                inode, link, found, name, reactor.clock().now());
                 coherence.caps().invalidate(found);
                 announce(inode, link, "is in /lost+found now");
             }
@@ -130,14 +149,13 @@ final class UnnamedInodeScan {
         coherence.realms().announceSplit(inode);
         coherence.caps().purgeQueue().examine(inode);
         if (relinked++ < MAX_LOGGED) {
-            fs.log()
-                    .warn("scrub has found the inode " + inode + ", whose name "
-                            + CommandInvocation.shown(link.name().utf8()) + " is not in the directory 0x"
-                            + Long.toHexString(link.directory()) + ": it " + outcome);
+            log.warn("scrub has found the inode " + inode + ", whose name "
+                    + CommandInvocation.shown(link.name().utf8()) + " is not in the directory 0x"
+                    + Long.toHexString(link.directory()) + ": it " + outcome);
         }
     }
 
     private Runnable later(Runnable task) {
-        return () -> fs.reactor().execute(task);
+        return () -> reactor.execute(task);
     }
 }

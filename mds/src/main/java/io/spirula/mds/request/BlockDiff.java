@@ -8,6 +8,7 @@ import io.spirula.common.pg.ListSnapsResponse;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.data.ChangedFileRanges;
 import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.FairScheduler;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RetryException;
@@ -50,7 +51,7 @@ final class BlockDiff {
         ranges = new ChangedFileRanges(layout, wanted.size().bytes(), snapshots);
     }
 
-    static RequestResult run(MdsRequest request) {
+    static RequestResult run(MdsRequest request, RadosIo pools, FairScheduler scheduler) {
         if (request.blockDiff != null) {
             return request.blockDiff.result();
         }
@@ -86,7 +87,7 @@ final class BlockDiff {
         diff.hasMore = true;
         request.blockDiff = diff;
         long end = Math.min(objects, diff.nextObject + Math.clamp(args.maxObjects(), 1, PAGE_OBJECTS));
-        diff.scan(end, request.fs.scheduler().debtor());
+        diff.scan(pools, end, scheduler.debtor());
         throw new RetryException();
     }
 
@@ -94,7 +95,7 @@ final class BlockDiff {
      * Collects the changed ranges for one blockdiff reply by listing the clones of the file's RADOS objects, up to the
      * object index {@code end}. Then retries the request, which sends the reply.
      */
-    private void scan(long end, LongConsumer cost) {
+    private void scan(RadosIo pools, long end, LongConsumer cost) {
         if (failed || nextObject == end || ranges.ends().size() >= PAGE_RANGES) {
             request.run();
             return;
@@ -103,7 +104,7 @@ final class BlockDiff {
         request.session.account.charge(bytes);
         var place =
                 new RadosIo.ObjectLocation(layout.pool(), layout.namespace(), FileLayout.objectName(ino, nextObject));
-        request.fs.pools().read(place, RadosOpFactory.LIST_SNAPS, answer -> {
+        pools.read(place, RadosOpFactory.LIST_SNAPS, answer -> {
             request.session.account.charge(-bytes);
             cost.accept(READ_COST_BYTES + (long) answer.output().size());
             failed = answer.hasFailed();
@@ -111,7 +112,7 @@ final class BlockDiff {
                 ranges.add(nextObject, ListSnapsResponse.CODEC.fromBytes(answer.output()));
             }
             nextObject++;
-            scan(end, cost);
+            scan(pools, end, cost);
         });
     }
 

@@ -15,6 +15,7 @@ import io.spirula.mds.state.DirectoryFragmenter;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.RankClusterAccess;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,13 @@ final class CreateOps {
     /** The types that mknod creates: files, named pipes, devices and sockets. */
     private static final Set<Integer> NODE_TYPES = Set.of(ModeAndOwner.FILE, 0x1000, 0x2000, 0x6000, 0xc000);
 
-    private CreateOps() {}
+    private final RankClusterAccess cluster;
+    private final LayoutOps layouts;
+
+    CreateOps(RankClusterAccess cluster, LayoutOps layouts) {
+        this.cluster = cluster;
+        this.layouts = layouts;
+    }
 
     static boolean opensExisting(MdsRequest request) {
         var args = (RequestArgs.Open) request.message.args();
@@ -36,16 +43,16 @@ final class CreateOps {
                 || request.target().inode() != null && !args.has(RequestArgs.Open.EXCLUSIVE);
     }
 
-    static RequestResult create(MdsRequest request) {
+    RequestResult create(MdsRequest request) {
         var args = (RequestArgs.Open) request.message.args();
         ResolvedPath target = request.target();
         if (opensExisting(request)) {
             return OpenOps.open(request);
         }
         InodeAttributes file = prepare(request, target, ModeAndOwner.FILE | args.mode() & PERMISSIONS);
-        file.setLayout(LayoutOps.forNewFile(request, target.directory(), args.layout()));
+        file.setLayout(layouts.forNewFile(target.directory(), args.layout()));
         // Files from mknod are never inline, because the manager writes the objects of a clone's files directly.
-        if (request.fs.map().inlineData()) {
+        if (cluster.mdsMap().inlineData()) {
             file.setInline(new InlineData(1, Bytes.EMPTY));
         }
         Inode inode = add(request, target, file);
@@ -58,7 +65,7 @@ final class CreateOps {
                 .withExtra(new Encoder(8).u64(inode.ino).toBytes());
     }
 
-    static RequestResult mknod(MdsRequest request) {
+    RequestResult mknod(MdsRequest request) {
         var args = (RequestArgs.MknodMkdir) request.message.args();
         int type = (args.mode() & ModeAndOwner.TYPE) == 0 ? ModeAndOwner.FILE : args.mode() & ModeAndOwner.TYPE;
         ErrnoException.unless(NODE_TYPES.contains(type), Errno.EINVAL);
@@ -69,7 +76,7 @@ final class CreateOps {
         return created(target, add(request, target, node));
     }
 
-    static RequestResult mkdir(MdsRequest request) {
+    RequestResult mkdir(MdsRequest request) {
         ResolvedPath target = request.target();
         ErrnoException.unless(fitsBelow(request, target.directory(), 0), Errno.ENAMETOOLONG);
         int mode = ModeAndOwner.DIRECTORY | ((RequestArgs.MknodMkdir) request.message.args()).mode() & PERMISSIONS;
@@ -77,7 +84,7 @@ final class CreateOps {
                 .offering(CapBits.FILE_EXCL);
     }
 
-    static RequestResult symlink(MdsRequest request) {
+    RequestResult symlink(MdsRequest request) {
         Bytes text = request.message.path2().path();
         ErrnoException.unless(text.size() <= MAX_SYMLINK_BYTES, Errno.ENAMETOOLONG);
         ResolvedPath target = request.target();
@@ -121,12 +128,11 @@ final class CreateOps {
         Bytes name = target.name();
         checkName(name);
         InodeAttributes directory = target.directory().attributes();
-        boolean hasRoom = directory.files() + directory.subdirectories()
-                < request.fs.settings().directoryEntries();
+        boolean hasRoom = directory.files() + directory.subdirectories() < request.settings.directoryEntries();
         boolean replaces = target.inode() != null;
         ErrnoException.unless(replaces || hasRoom, Errno.ENOSPC);
         request.lockName(target);
-        DirectoryFragmenter fragmenter = request.fs.namespace().fragmenter();
+        DirectoryFragmenter fragmenter = request.tree.namespace().fragmenter();
         ErrnoException.unless(
                 fragmenter.makeRoom(target.directory().directory(), Directory.keyOf(name), replaces, request),
                 Errno.ENOSPC);
@@ -166,10 +172,10 @@ final class CreateOps {
     private static Inode add(MdsRequest request, ResolvedPath target, InodeAttributes attributes) {
         long ino = request.isReplay()
                 ? replayedNumber(request)
-                : request.fs.numbers().allocate(request.session, request);
+                : request.tree.numbers().allocate(request.session, request);
         request.announce(target, null);
-        Inode inode = request.fs.namespace().create(ino, attributes, request.session);
-        request.fs.namespace().link(target.directory(), target.name(), inode, request.time(), request.session);
+        Inode inode = request.tree.namespace().create(ino, attributes, request.session);
+        request.tree.namespace().link(target.directory(), target.name(), inode, request.time(), request.session);
         request.settleLater(inode);
         return inode;
     }
@@ -177,9 +183,9 @@ final class CreateOps {
     private static long replayedNumber(MdsRequest request) {
         long ino = request.message.ino();
         ErrnoException.unless(
-                request.fs.numbers().isFromEarlierDaemon(ino) && request.session.hasReserved(ino), Errno.EINVAL);
+                request.tree.numbers().isFromEarlierDaemon(ino) && request.session.hasReserved(ino), Errno.EINVAL);
         try {
-            request.fs.cache().get(ino, request);
+            request.tree.cache().get(ino, request);
         } catch (ErrnoException e) {
             ErrnoException.unless(e.errno() == Errno.ESTALE, Errno.EIO);
             return ino;

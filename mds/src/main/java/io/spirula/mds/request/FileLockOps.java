@@ -33,7 +33,7 @@ final class FileLockOps {
             case RequestArgs.FileLockArgs.FCNTL, RequestArgs.FileLockArgs.FLOCK -> {
                 locks.set(ino, args.rule(), lock, args.blocks(), errno -> {
                     if (errno == FileLocks.MOVED) {
-                        request.fs.reactor().execute(request);
+                        request.server.scheduleLater(request);
                     } else {
                         request.server.finish(request, RequestResult.error(errno));
                     }

@@ -1,5 +1,6 @@
 package io.spirula.mds.request;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsEvent;
@@ -7,8 +8,9 @@ import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.state.RetryException;
+import io.spirula.mds.state.SubtreeMap;
+import io.spirula.mds.store.Journal;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -33,12 +35,17 @@ public final class FsChangeHookInvoker {
     private static final CallerCredentials UNKNOWN = new CallerCredentials(-1, -1, List.of());
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final RankContext fs;
+    private final SubtreeMap subtrees;
+    private final Journal journal;
+    private final Reactor reactor;
     private final FsEventLog events;
     private final Map<String, FsHook> installed = new HashMap<>();
 
-    public FsChangeHookInvoker(RankContext fs, FsEventLog events, List<FsHook> hooks) {
-        this.fs = fs;
+    public FsChangeHookInvoker(
+            SubtreeMap subtrees, Journal journal, Reactor reactor, FsEventLog events, List<FsHook> hooks) {
+        this.subtrees = subtrees;
+        this.journal = journal;
+        this.reactor = reactor;
         this.events = events;
         hooks.forEach(hook -> installed.put(hook.name(), hook));
     }
@@ -89,7 +96,7 @@ public final class FsChangeHookInvoker {
             // Another rank gets such a flush only as a repetition, and must not write to the log.
             report(
                     describe(session, UNKNOWN, "write", target, null),
-                    fs.subtrees().self == 0 && policy(target, EVENTS).contains("1"),
+                    subtrees.self == 0 && policy(target, EVENTS).contains("1"),
                     named(policy(target, HOOKS)));
         }
     }
@@ -110,7 +117,7 @@ public final class FsChangeHookInvoker {
             @Nullable ResolvedPath source) {
         return new FsEvent(
                 0,
-                fs.now(),
+                reactor.clock().now(),
                 operation,
                 Inode.shortened(target.path()),
                 source == null ? "" : Inode.shortened(source.path()),
@@ -121,7 +128,7 @@ public final class FsChangeHookInvoker {
 
     private void report(FsEvent change, boolean logged, List<FsHook> hooks) {
         FsEvent event = logged ? events.append(change) : change;
-        fs.journal().whenDurable(fs.journal().openBatch(), () -> hooks.forEach(hook -> tell(hook, event)));
+        journal.whenDurable(journal.openBatch(), () -> hooks.forEach(hook -> tell(hook, event)));
     }
 
     /**
@@ -167,12 +174,12 @@ public final class FsChangeHookInvoker {
     }
 
     private void ask(FsHook hook, FsEvent change, MdsRequest request) {
-        IntConsumer answer = errno -> fs.reactor().execute(() -> {
+        IntConsumer answer = errno -> reactor.execute(() -> {
             if (request.verdicts.putIfAbsent(hook.name(), errno < 0 ? Errno.EIO : errno) == null) {
                 request.run();
             }
         });
-        fs.reactor().schedule(TIMEOUT, () -> answer.accept(Errno.ETIMEDOUT));
+        reactor.schedule(TIMEOUT, () -> answer.accept(Errno.ETIMEDOUT));
         try {
             hook.before(change, answer);
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {

@@ -2,9 +2,12 @@ package io.spirula.mds.request;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.LogRateLimiter;
+import io.spirula.common.monclient.ClusterLog;
 import io.spirula.mds.hook.FsEvent;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.OmapTable;
+import io.spirula.mds.store.OmapTableReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +26,17 @@ public final class FsEventLog {
     private static final int READ_BATCH = 64;
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final RankContext fs;
+    private final Journal journal;
+    private final OmapTableReader tables;
+    private final ClusterLog log;
+    private final LogRateLimiter logLimit;
     private long last;
 
-    public FsEventLog(RankContext fs) {
-        this.fs = fs;
+    public FsEventLog(Journal journal, OmapTableReader tables, ClusterLog log, LogRateLimiter logLimit) {
+        this.journal = journal;
+        this.tables = tables;
+        this.log = log;
+        this.logLimit = logLimit;
     }
 
     public void load(Map<Bytes, Bytes> globals) {
@@ -36,14 +45,13 @@ public final class FsEventLog {
 
     FsEvent append(FsEvent change) {
         FsEvent event = change.withSeq(++last);
-        fs.journal()
-                .put(
-                        new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE),
-                        OmapTable.key(last),
-                        FsEvent.CODEC.toBytes(event));
-        fs.journal().put(OmapTable.GLOBALS, KEY, OmapTable.key(last));
+        journal.put(
+                new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE),
+                OmapTable.key(last),
+                FsEvent.CODEC.toBytes(event));
+        journal.put(OmapTable.GLOBALS, KEY, OmapTable.key(last));
         if (last % PER_TABLE == 0 && last / PER_TABLE >= TABLES) {
-            fs.journal().drop(new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE - TABLES));
+            journal.drop(new OmapTable(OmapTable.Kind.EVENTS, last / PER_TABLE - TABLES));
         }
         return event;
     }
@@ -56,7 +64,7 @@ public final class FsEventLog {
         long end = last;
         long first = Math.max(Math.min(after, end) + 1, (end / PER_TABLE - TABLES + 1) * PER_TABLE);
         long lastOfPage = Math.min(end, (first / PER_TABLE + 1) * PER_TABLE - 1);
-        fs.journal().sync(() -> read(first, lastOfPage, new ArrayList<>(), PAGE_BYTES, then));
+        journal.sync(() -> read(first, lastOfPage, new ArrayList<>(), PAGE_BYTES, then));
     }
 
     /**
@@ -72,12 +80,12 @@ public final class FsEventLog {
                 .limit(READ_BATCH)
                 .mapToObj(OmapTable::key)
                 .toList();
-        fs.tables().read(new OmapTable(OmapTable.Kind.EVENTS, first / PER_TABLE), keys, records -> {
+        tables.read(new OmapTable(OmapTable.Kind.EVENTS, first / PER_TABLE), keys, records -> {
             new TreeMap<>(records).forEach((key, record) -> {
                 try {
                     page.add(FsEvent.CODEC.fromBytes(record));
                 } catch (MalformedInput e) {
-                    fs.logLimit().log("", fs.log()::error, () -> "event " + OmapTable.number(key) + " is damaged");
+                    logLimit.log("", log::error, () -> "event " + OmapTable.number(key) + " is damaged");
                 }
             });
             long bytes = records.values().stream().mapToLong(Bytes::size).sum();

@@ -29,7 +29,11 @@ final class LayoutOps {
     private static final List<String> JSON_FIELDS = List.of(
             "stripe_unit", "stripe_count", "object_size", "pool_name", "pool_id", "pool_namespace", "inheritance");
 
-    private LayoutOps() {}
+    private final RankClusterAccess cluster;
+
+    LayoutOps(RankClusterAccess cluster) {
+        this.cluster = cluster;
+    }
 
     static String xattrPrefix(InodeAttributes inode) {
         return inode.isDirectory() ? "ceph.dir.layout" : "ceph.file.layout";
@@ -56,8 +60,8 @@ final class LayoutOps {
         return at;
     }
 
-    static FileLayout forNewFile(MdsRequest request, Inode directory, FileLayout wanted) {
-        return checked(request, merge(inherited(directory), wanted));
+    FileLayout forNewFile(Inode directory, FileLayout wanted) {
+        return checked(merge(inherited(directory), wanted));
     }
 
     /**
@@ -79,8 +83,8 @@ final class LayoutOps {
         return merged.equals(base) ? base : merged;
     }
 
-    private static FileLayout checked(MdsRequest request, FileLayout layout) {
-        boolean inDataPool = request.fs.map().dataPools().contains(layout.pool());
+    private FileLayout checked(FileLayout layout) {
+        boolean inDataPool = cluster.mdsMap().dataPools().contains(layout.pool());
         boolean isSmall =
                 layout.stripeCount() <= MAX_STRIPE_COUNT && layout.namespace().size() <= ResolvedPath.MAX_NAME_BYTES;
         ErrnoException.unless(layout.isValid() && inDataPool && isSmall, Errno.EINVAL);
@@ -88,11 +92,11 @@ final class LayoutOps {
     }
 
     /** Handles setlayout and setdirlayout, the requests that the kernel client sends for its layout ioctls. */
-    static RequestResult setLegacy(MdsRequest request) {
+    RequestResult setLegacy(MdsRequest request) {
         Inode inode = request.target().changeable();
         ErrnoException.unless(inode.attributes().isDirectory() == (request.op == MdsOp.SETDIRLAYOUT), Errno.EINVAL);
         FileLayout wanted = ((RequestArgs.SetLayout) request.message.args()).layout();
-        return apply(request, inode, checked(request, merge(inherited(inode), wanted)));
+        return apply(request, inode, checked(merge(inherited(inode), wanted)));
     }
 
     /**
@@ -100,13 +104,13 @@ final class LayoutOps {
      *
      * @param value null to remove the attribute
      */
-    static RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
+    RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
         String prefix = xattrPrefix(inode.attributes());
         if (!inode.attributes().isDirectory()) {
             ErrnoException.unless(inode.attributes().isFile(), Errno.EINVAL);
             ErrnoException.unless(inode.attributes().size().equals(FileSizeAndTruncation.EMPTY), Errno.ENOTEMPTY);
         } else if (value == null && name.equals(prefix)) {
-            return apply(request, inode, inode.isRoot() ? request.fs.defaultLayout() : FileLayout.NONE);
+            return apply(request, inode, inode.isRoot() ? cluster.defaultLayout() : FileLayout.NONE);
         }
         FileLayout layout = inherited(inode);
         String text = value == null ? "" : value;
@@ -115,7 +119,7 @@ final class LayoutOps {
         for (Map.Entry<String, String> field : fields.entrySet()) {
             layout = with(request, layout, field.getKey(), field.getValue());
         }
-        return apply(request, inode, checked(request, layout));
+        return apply(request, inode, checked(layout));
     }
 
     /**
@@ -149,15 +153,14 @@ final class LayoutOps {
         return fields;
     }
 
-    private static FileLayout with(MdsRequest request, FileLayout old, String field, String value) {
+    private FileLayout with(MdsRequest request, FileLayout old, String field, String value) {
         return switch (field) {
             case ".stripe_unit" -> merge(old, new FileLayout(positive(value), 0, 0, -1, Bytes.EMPTY));
             case ".stripe_count" -> merge(old, new FileLayout(0, positive(value), 0, -1, Bytes.EMPTY));
             case ".object_size" -> merge(old, new FileLayout(0, 0, positive(value), -1, Bytes.EMPTY));
             case ".pool", ".pool_name", ".pool_id" -> {
                 boolean isId = field.equals(".pool_id") || field.equals(".pool") && value.matches("\\+?\\d{1,9}");
-                long pool =
-                        isId ? positive(value) : request.fs.cluster().osdMap().poolId(value);
+                long pool = isId ? positive(value) : cluster.osdMap().poolId(value);
                 yield merge(old, new FileLayout(0, 0, 0, dataPool(request, pool), Bytes.EMPTY));
             }
             case ".pool_namespace" -> old.withNamespace(Bytes.of(value));
@@ -169,8 +172,7 @@ final class LayoutOps {
         return (int) VirtualXattrParser.integer(text, 1, Integer.MAX_VALUE);
     }
 
-    private static long dataPool(MdsRequest request, long pool) {
-        RankClusterAccess cluster = request.fs.cluster();
+    private long dataPool(MdsRequest request, long pool) {
         if (!cluster.mdsMap().dataPools().contains(pool)) {
             ErrnoException.unless(!request.hasNewestOsdMap, Errno.EINVAL);
             request.hasNewestOsdMap = true;
@@ -201,16 +203,17 @@ final class LayoutOps {
     }
 
     /** Returns the value of an attribute of the layout that an inode has or inherits, or null if there is none. */
-    static @Nullable String text(MdsRequest request, Inode inode, long snapshot, String name) {
+    @Nullable
+    String text(MdsRequest request, Inode inode, long snapshot, String name) {
         Inode at = nearestWithLayout(inode, snapshot);
         FileLayout layout = at.atOrNow(snapshot).layout();
         if (layout.pool() < 0) {
             return null;
         }
-        FileLayout usual = request.fs.defaultLayout();
+        FileLayout usual = cluster.defaultLayout();
         String inheritance = layout.equals(usual) ? "@default" : at == inode ? "@set" : "@inherited";
-        String pool = Objects.requireNonNullElse(
-                request.fs.cluster().osdMap().poolName(layout.pool()), Long.toString(layout.pool()));
+        String pool =
+                Objects.requireNonNullElse(cluster.osdMap().poolName(layout.pool()), Long.toString(layout.pool()));
         return switch (name.substring(name.lastIndexOf('.') + 1)) {
             case "layout" ->
                 "stripe_unit=" + layout.stripeUnit() + " stripe_count=" + layout.stripeCount() + " object_size="

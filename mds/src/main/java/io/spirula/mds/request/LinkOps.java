@@ -31,7 +31,7 @@ final class LinkOps {
         CreateOps.lockNewName(request, target);
         request.acquire(inode, CapBits.LINK_SHARED, 0);
         request.announce(target, source);
-        request.fs.namespace().link(target.directory(), target.name(), inode, request.time(), request.session);
+        request.tree.namespace().link(target.directory(), target.name(), inode, request.time(), request.session);
         return RequestResult.of(RequestResult.ReplyTiming.REPLAYABLE, target.with(inode));
     }
 
@@ -89,15 +89,15 @@ final class LinkOps {
             remove(request, target);
             correctNames(request, replaced);
         }
-        boolean wasRealm = request.fs.realms().isRealm(inode);
-        request.fs.namespace().rename(from, source.name(), to, target.name(), inode, request.time(), request.session);
+        boolean wasRealm = request.tree.realms().isRealm(inode);
+        request.tree.namespace().rename(from, source.name(), to, target.name(), inode, request.time(), request.session);
         shrink(request, source);
         request.settleLater(inode);
         if (from != to) {
             request.coherence.caps().refresh(request.session, from);
         }
-        if (request.fs.realms().of(from) != request.fs.realms().of(to)
-                || wasRealm != request.fs.realms().isRealm(inode)) {
+        if (request.tree.realms().of(from) != request.tree.realms().of(to)
+                || wasRealm != request.tree.realms().isRealm(inode)) {
             request.coherence.realms().announceSplit(inode);
         }
         // Whether the move of a directory makes a cycle depends on other clients' moves, whose order a replay loses.
@@ -105,7 +105,7 @@ final class LinkOps {
         boolean replayable = !inode.attributes().isDirectory()
                 || from == to && !request.server.isInGrants(source) && !request.server.isInGrants(target);
         if (!replayable) {
-            request.fs.namespace().changeInheritance();
+            request.tree.namespace().changeInheritance();
         }
         // libcephfs forgets the other names with the last reply, so it must not look them up again before that one.
         boolean early = replayable && (replaced == null || replaced.isDeleted());
@@ -118,7 +118,7 @@ final class LinkOps {
      * without the other, so neither may take over inodes or snap realms of the other.
      */
     private static void requireOneSubtree(MdsRequest request, Inode from, Inode to) {
-        SubtreeMap subtrees = request.fs.subtrees();
+        SubtreeMap subtrees = request.tree.subtrees();
         if (subtrees.self != 0 && subtrees.of(from) != subtrees.of(to)) {
             request.requireRankZero();
         }
@@ -141,7 +141,8 @@ final class LinkOps {
         ErrnoException.unless(inode.links().contains(target.link()), Errno.EIO);
         if (inode.attributes().isDirectory()) {
             boolean empty = inode.attributes().files() + inode.attributes().subdirectories() == 0;
-            ErrnoException.unless(empty && request.fs.snapshots().of(inode.ino).isEmpty(), Errno.ENOTEMPTY);
+            ErrnoException.unless(
+                    empty && request.tree.snapshots().of(inode.ino).isEmpty(), Errno.ENOTEMPTY);
             ErrnoException.unless(!inode.directory().isDamaged(), Errno.EROFS); // The counts may be wrong.
         }
         if (inode.links().size() > 1) {
@@ -151,16 +152,16 @@ final class LinkOps {
     }
 
     private static void shrink(MdsRequest request, ResolvedPath removed) {
-        request.fs.namespace().fragmenter().shrink(removed.directory().directory(), Directory.keyOf(removed.name()));
+        request.tree.namespace().fragmenter().shrink(removed.directory().directory(), Directory.keyOf(removed.name()));
     }
 
     private static void remove(MdsRequest request, ResolvedPath target) {
         Inode inode = target.existing();
-        request.fs.namespace().unlink(target.directory(), target.name(), inode, request.time(), request.session);
+        request.tree.namespace().unlink(target.directory(), target.name(), inode, request.time(), request.session);
         request.coherence.caps().announceLinks(inode, request.session);
         if (!inode.isDeleted()) { // Clients may have the file in the realm of the removed name.
             request.coherence.realms().announceSplit(inode);
-        } else if (!inode.caps().isEmpty() && request.fs.realms().rootOf(target.directory()) != null) {
+        } else if (!inode.caps().isEmpty() && request.tree.realms().rootOf(target.directory()) != null) {
             request.coherence.realms().announceDeletion(inode);
         }
         request.settleLater(inode);

@@ -79,7 +79,7 @@ final class LookupOps {
         long snapshot = request.op == MdsOp.LOOKUPINO && args.snap() > 0 ? args.snap() : InodeStat.HEAD;
         boolean exists = snapshot == InodeStat.HEAD
                 ? !inode.isUnreachable()
-                : request.fs.snapshots().get(snapshot) != null && inode.at(snapshot) != null;
+                : request.tree.snapshots().get(snapshot) != null && inode.at(snapshot) != null;
         ErrnoException.unless(exists, Errno.ESTALE);
         if (request.op == MdsOp.LOOKUPINO || request.op == MdsOp.LOOKUPHASH) {
             request.awaitSnapshotSize(snapshot == InodeStat.HEAD ? null : inode);
@@ -110,17 +110,17 @@ final class LookupOps {
         boolean reachesEnd = collect(request, target, after, most + 1, following);
         List<DentryRef> page = affordable(request, following);
         awaitInodes(request, page);
-        if (!request.fs.subtrees().servesAll()) {
+        if (!request.tree.subtrees().servesAll()) {
             page.forEach(entry -> use(request, entry.ino, target.snapshot()));
         }
         if (target.snapshot() != InodeStat.HEAD) {
-            page.forEach(entry -> request.awaitSnapshotSize(request.fs.cache().cached(entry.ino)));
+            page.forEach(entry -> request.awaitSnapshotSize(request.tree.cache().cached(entry.ino)));
         }
         List<DentryRef> readable = readable(request, target, page);
         boolean isLast = reachesEnd && page.size() == following.size();
         if (readable.isEmpty() && !isLast) { // Only the last page may be empty.
             request.comparedKey = page.getLast().key;
-            request.fs.reactor().execute(request);
+            request.server.scheduleLater(request);
             throw new RetryException();
         }
         // The client gets all names that have survived, and then the error in place of the end.
@@ -130,7 +130,7 @@ final class LookupOps {
         List<ReaddirPage.Entry> entries = new ArrayList<>(readable.size());
         long budget = pageBudget(args);
         for (DentryRef entry : readable) {
-            Inode inode = requireNonNull(request.fs.cache().cached(entry.ino));
+            Inode inode = requireNonNull(request.tree.cache().cached(entry.ino));
             Bytes name = Directory.nameOf(entry.key);
             budget -= entryBytes(name, inode.atOrNow(target.snapshot()));
             if (entries.size() == most || budget < 0 && !entries.isEmpty()) {
@@ -154,16 +154,16 @@ final class LookupOps {
         boolean isHead = target.snapshot() == InodeStat.HEAD;
         List<DentryRef> readable = new ArrayList<>(page.size());
         for (DentryRef entry : page) {
-            Inode inode = request.fs.cache().cached(entry.ino);
+            Inode inode = request.tree.cache().cached(entry.ino);
             if (inode == null) {
-                request.fs.namespace().omit(directory, target.snapshot(), Directory.nameOf(entry.key));
+                request.tree.namespace().omit(directory, target.snapshot(), Directory.nameOf(entry.key));
                 if (isHead) {
-                    request.fs.damage().report(entry.ino, DamageTable.Kind.INODE, "a listing has left it out");
+                    request.tree.damage().report(entry.ino, DamageTable.Kind.INODE, "a listing has left it out");
                 } else {
                     request.reportSnapshotDamage(directory, target.snapshot());
                 }
             } else if (isHead && inode.disowns(directory, Directory.nameOf(entry.key))) {
-                directory.directory().reportDamage(request.fs.damage());
+                directory.directory().reportDamage(request.tree.damage());
             } else {
                 readable.add(entry);
             }
@@ -207,7 +207,7 @@ final class LookupOps {
         Directory directory = target.existing().directory();
         boolean isHead = target.snapshot() == InodeStat.HEAD;
         Bytes from = request.comparedKey == null ? after : request.comparedKey;
-        long mostBytes = request.fs.settings().limits().fragmentBytes() / 2;
+        long mostBytes = request.settings.limits().fragmentBytes() / 2;
         long budget = mostBytes;
         for (DirectoryFragment fragment = directory.fragmentOf(from); fragment != null; fragment = fragment.next()) {
             if (isHead && fragment.nameCount() == 0 && directory.isFragmented()) {
@@ -238,11 +238,11 @@ final class LookupOps {
      * flight, or if a full cache keeps evicting the page's inodes.
      */
     static long readBudget(MdsRequest request) {
-        return request.fs.cache().isReadingMany() || request.reads > PATIENT_READS ? BUSY_READ_BYTES : READ_BYTES;
+        return request.tree.cache().isReadingMany() || request.reads > PATIENT_READS ? BUSY_READ_BYTES : READ_BYTES;
     }
 
     private static List<DentryRef> affordable(MdsRequest request, List<DentryRef> entries) {
-        InodeCache cache = request.fs.cache();
+        InodeCache cache = request.tree.cache();
         long budget = readBudget(request);
         int count = 0;
         while (count < entries.size() && budget > 0) {
@@ -256,18 +256,18 @@ final class LookupOps {
      * its replica.
      */
     private static void use(MdsRequest request, long ino, long snapshot) {
-        Inode inode = request.fs.cache().cached(ino);
+        Inode inode = request.tree.cache().cached(ino);
         if (inode == null) {
-            request.fs.cache().checkAuthority(ino);
-        } else if (snapshot != InodeStat.HEAD || !request.fs.subtrees().isRoot(ino)) {
-            request.fs.subtrees().check(inode);
+            request.tree.cache().checkAuthority(ino);
+        } else if (snapshot != InodeStat.HEAD || !request.tree.subtrees().isRoot(ino)) {
+            request.tree.subtrees().check(inode);
         }
     }
 
     static void awaitInodes(MdsRequest request, List<DentryRef> page) {
         long missing = 0;
         for (DentryRef entry : page) {
-            missing = request.fs.cache().prefetch(entry.ino) ? missing : entry.ino;
+            missing = request.tree.cache().prefetch(entry.ino) ? missing : entry.ino;
         }
         if (missing != 0) {
             request.reads++;

@@ -1,6 +1,7 @@
 package io.spirula.mds.request;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
@@ -17,10 +18,13 @@ import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.DirectoryFragment;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.ExportedSubtree;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.InodeMemoryCharge;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.MdsSettings;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.RetryException;
 import io.spirula.mds.state.SnapRealms;
 import io.spirula.mds.state.SnapshotTable;
@@ -56,7 +60,8 @@ final class MdsRequest implements Runnable {
     private record CapRestrictedInode(Inode inode, Inode.CapRestriction hold) {}
 
     final RequestServer server;
-    final RankContext fs;
+    final FileTree tree;
+    final MdsSettings settings;
     final CoherenceServices coherence;
     final MdsSession session;
     final ClientRequest message;
@@ -110,6 +115,8 @@ final class MdsRequest implements Runnable {
      */
     boolean isEntitledToRecall;
 
+    private final RankClusterAccess cluster;
+    private final Clock clock;
     private final List<CapRestrictedInode> held = new ArrayList<>(0);
     private final List<Inode> unsettled = new ArrayList<>(2);
     private Set<Inode> charged = Set.of();
@@ -132,21 +139,33 @@ final class MdsRequest implements Runnable {
     private @Nullable ResolvedPath target;
     private @Nullable ResolvedPath source;
 
-    MdsRequest(RequestServer server, MdsSession session, ClientRequest message, Runnable ended) {
+    MdsRequest(
+            FileTree tree,
+            RankClusterAccess cluster,
+            Clock clock,
+            MdsSettings settings,
+            CoherenceServices coherence,
+            RequestServer server,
+            MdsSession session,
+            ClientRequest message,
+            Runnable ended) {
         this.server = server;
         this.session = session;
         this.message = message;
         this.ended = ended;
-        fs = server.fs;
-        coherence = server.coherence;
+        this.tree = tree;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.settings = settings;
+        this.coherence = coherence;
         op = message.op();
         caller = session.access().reduce(message.caller());
-        startNanos = fs.nanoTime();
+        startNanos = clock.nanoTime();
     }
 
     @Override
     public void run() {
-        fs.scheduler().submit(session.account, 0, () -> server.run(this));
+        server.schedule(this);
     }
 
     /**
@@ -158,7 +177,7 @@ final class MdsRequest implements Runnable {
     }
 
     Instant time() {
-        return fs.plausible(message.stamp());
+        return InodeAttributes.plausibleTime(clock, message.stamp());
     }
 
     ResolvedPath target() {
@@ -178,7 +197,7 @@ final class MdsRequest implements Runnable {
      */
     @Nullable
     RequestResult attempt(Function<MdsRequest, @Nullable RequestResult> handler) {
-        expectedChangeCount = fs.namespace().changeCount();
+        expectedChangeCount = tree.namespace().changeCount();
         isEntitledToRecall = false;
         try {
             RequestResult result = handler.apply(this);
@@ -188,7 +207,7 @@ final class MdsRequest implements Runnable {
             return result;
         } catch (RetryException | WrongRankException | ErrnoException e) {
             Invariant.check(
-                    !isChanging && fs.namespace().changeCount() == expectedChangeCount,
+                    !isChanging && tree.namespace().changeCount() == expectedChangeCount,
                     "a request changes nothing before its last wait or check",
                     this);
             throw e;
@@ -203,9 +222,9 @@ final class MdsRequest implements Runnable {
      * Exempts it from the rule that a request changes nothing before it waits.
      */
     private void independently(Runnable work) {
-        long before = fs.namespace().changeCount();
+        long before = tree.namespace().changeCount();
         work.run();
-        expectedChangeCount += fs.namespace().changeCount() - before;
+        expectedChangeCount += tree.namespace().changeCount() - before;
     }
 
     /** Returns the base inode of the request's first path. */
@@ -223,7 +242,7 @@ final class MdsRequest implements Runnable {
     }
 
     Inode inodeOrReplica(long ino) {
-        Inode inode = fs.cache().get(ino, this);
+        Inode inode = tree.cache().get(ino, this);
         session.observe(inode);
         return inode;
     }
@@ -233,9 +252,9 @@ final class MdsRequest implements Runnable {
      * the request cannot be forwarded to another rank.
      */
     Inode use(Inode inode) {
-        fs.subtrees().check(inode);
+        tree.subtrees().check(inode);
         home = home == null ? inode : home;
-        if (fs.subtrees().self != 0 && FsChangeHookInvoker.keepsEvents(inode)) {
+        if (tree.subtrees().self != 0 && FsChangeHookInvoker.keepsEvents(inode)) {
             requireRankZero();
         }
         return inode;
@@ -246,7 +265,7 @@ final class MdsRequest implements Runnable {
      * subtree has returned to rank 0.
      */
     void requireRankZero() {
-        if (fs.subtrees().self != 0) {
+        if (tree.subtrees().self != 0) {
             throw WrongRankException.rankZero();
         }
     }
@@ -256,7 +275,7 @@ final class MdsRequest implements Runnable {
      * would inherit, such as a rename of the directory or a new layout.
      */
     void recallBelow(Inode directory) {
-        SubtreeMap subtrees = fs.subtrees();
+        SubtreeMap subtrees = tree.subtrees();
         if (subtrees.self == 0 && (subtrees.isRoot(directory.ino) || subtrees.isAncestor(directory.ino))) {
             recall(subtree -> subtree.isIn(directory.ino));
         }
@@ -273,13 +292,14 @@ final class MdsRequest implements Runnable {
         hasDeadline = true;
         ErrnoException.unless(!isOverdue(), Errno.ETIMEDOUT);
         requireRankZero();
-        recall(subtree ->
-                !fs.isDown(subtree) || subtree.isIn(directory.ino) || directory.isCrossed() && subtree.sharesInodes);
+        recall(subtree -> !subtree.isDown(cluster.mdsMap())
+                || subtree.isIn(directory.ino)
+                || directory.isCrossed() && subtree.sharesInodes);
     }
 
     private boolean isOverdue() {
-        Duration limit = fs.settings().revokeTimeout().multipliedBy(2).plus(SNAPSHOT_SLACK);
-        return hasDeadline && fs.nanoTime() - startNanos > limit.toNanos();
+        Duration limit = settings.revokeTimeout().multipliedBy(2).plus(SNAPSHOT_SLACK);
+        return hasDeadline && clock.nanoTime() - startNanos > limit.toNanos();
     }
 
     /**
@@ -287,20 +307,20 @@ final class MdsRequest implements Runnable {
      * and fails.
      */
     void wakeIfOverdue() {
-        if (hasDeadline && fs.subtrees().all().stream().anyMatch(fs::isDown)) {
-            fs.subtrees().wake(); // The request may not need the subtrees that it waits for any more.
+        if (hasDeadline && tree.subtrees().all().stream().anyMatch(subtree -> subtree.isDown(cluster.mdsMap()))) {
+            tree.subtrees().wake(); // The request may not need the subtrees that it waits for any more.
         }
         if (isOverdue()) {
-            fs.subtrees().wake();
+            tree.subtrees().wake();
             List.copyOf(held).forEach(each -> coherence.caps().reevaluate(each.inode));
         }
     }
 
     private void recall(Predicate<ExportedSubtree> which) {
         crossesBorder = true;
-        if (fs.subtrees().recall(which, cause())) {
+        if (tree.subtrees().recall(which, cause())) {
             ErrnoException.unless(!isReplay(), Errno.EINVAL);
-            fs.subtrees().await(this);
+            tree.subtrees().await(this);
             throw new RetryException();
         }
     }
@@ -318,13 +338,13 @@ final class MdsRequest implements Runnable {
         try {
             Inode inode = inodeOrReplica(ino);
             isEntitledToRecall |=
-                    !inode.attributes().isDirectory() && !fs.subtrees().serves(inode);
+                    !inode.attributes().isDirectory() && !tree.subtrees().serves(inode);
             return inode;
         } catch (WrongRankException e) {
             isEntitledToRecall = true;
             throw e;
         } catch (ErrnoException e) {
-            fs.damage().report(ino, DamageTable.Kind.INODE, "it is part of the tree, but cannot be read");
+            tree.damage().report(ino, DamageTable.Kind.INODE, "it is part of the tree, but cannot be read");
             throw new ErrnoException(Errno.EIO);
         }
     }
@@ -334,27 +354,27 @@ final class MdsRequest implements Runnable {
      * is safe without them, so a request waits only a few times for a cache that keeps dropping them.
      */
     void readLinkDirectories(Inode file) {
-        if (file.links().size() < 2 || fs.snapshots().all().isEmpty() || linkReads == MAX_LINK_READS) {
+        if (file.links().size() < 2 || tree.snapshots().all().isEmpty() || linkReads == MAX_LINK_READS) {
             return;
         }
         List<Long> directories = SnapRealms.linkDirectories(file);
         long missing = 0;
         for (long ino : directories.size() > SnapRealms.MAX_LINK_DIRECTORIES ? List.<Long>of() : directories) {
-            missing = fs.cache().prefetch(ino) ? missing : ino;
+            missing = tree.cache().prefetch(ino) ? missing : ino;
         }
         if (missing != 0) {
             linkReads++;
-            fs.cache().get(missing, this);
+            tree.cache().get(missing, this);
         }
     }
 
     /** Returns the inode number of a name in a snapshot or at the head, or 0. */
     long find(Inode directory, Bytes name, long snapshot) {
-        return fs.cache().directories().find(directory, name, snapshot, this);
+        return tree.cache().directories().find(directory, name, snapshot, this);
     }
 
     NavigableMap<Bytes, Directory.Entry> entries(DirectoryFragment fragment) {
-        return fs.cache().directories().entries(fragment, this);
+        return tree.cache().directories().entries(fragment, this);
     }
 
     /** Returns whether a directory is known to have lost dentries of a snapshot or the head. */
@@ -362,7 +382,7 @@ final class MdsRequest implements Runnable {
         if (directory.directory().isDamaged()) {
             return true;
         }
-        boolean hasLost = fs.cache().directories().lostNamesInRepair(directory, snapshot, this);
+        boolean hasLost = tree.cache().directories().lostNamesInRepair(directory, snapshot, this);
         if (hasLost) {
             reportSnapshotDamage(directory, snapshot);
         }
@@ -381,9 +401,9 @@ final class MdsRequest implements Runnable {
 
     /** Reports that a snapshot lacks entries of a directory, unless the snapshot has been removed. */
     void reportSnapshotDamage(Inode directory, long id) {
-        SnapshotTable.Snapshot snapshot = fs.snapshots().get(id);
+        SnapshotTable.Snapshot snapshot = tree.snapshots().get(id);
         if (snapshot != null) {
-            fs.damage().report(snapshot, directory);
+            tree.damage().report(snapshot, directory);
         }
     }
 

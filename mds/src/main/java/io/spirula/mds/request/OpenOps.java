@@ -56,7 +56,7 @@ final class OpenOps {
             SetattrOps.prepareResize(request, inode);
             ModeAndOwner owner = SetattrOps.afterTruncation(request, inode);
             request.announce(target, null);
-            request.fs.namespace().update(inode, null, a -> {
+            request.tree.namespace().update(inode, null, a -> {
                 SetattrOps.resize(request, inode, 0);
                 a.setOwner(owner);
             });
@@ -73,7 +73,7 @@ final class OpenOps {
             return 0;
         }
         if (request.session.countEarlyOpen(inode.attributes().layout()) && !inode.hasObjects()) {
-            request.fs.namespace().save(inode);
+            request.tree.namespace().save(inode);
             inode.markHasObjects();
         }
         Cap cap = request.coherence.caps().capOf(request.session, inode);

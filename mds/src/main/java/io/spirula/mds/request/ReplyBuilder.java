@@ -3,6 +3,7 @@ package io.spirula.mds.request;
 import static io.spirula.common.message.cephfs.CapBits.*;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.DirStat;
@@ -11,10 +12,11 @@ import io.spirula.common.message.cephfs.LeaseStat;
 import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.MdsSession;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.SnapshotTable;
 import io.spirula.mds.state.VisibleXattrs;
 import java.time.Instant;
@@ -25,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class ReplyBuilder {
     private static final int SHARED = PIN | ANY_SHARED;
 
-    private final RankContext fs;
+    private final FileTree tree;
+    private final RankClusterAccess cluster;
+    private final Clock clock;
     private final CoherenceServices coherence;
 
     /**
@@ -34,8 +38,10 @@ final class ReplyBuilder {
      */
     long version;
 
-    ReplyBuilder(RankContext fs, CoherenceServices coherence) {
-        this.fs = fs;
+    ReplyBuilder(FileTree tree, RankClusterAccess cluster, Clock clock, CoherenceServices coherence) {
+        this.tree = tree;
+        this.cluster = cluster;
+        this.clock = clock;
         this.coherence = coherence;
     }
 
@@ -50,12 +56,12 @@ final class ReplyBuilder {
         if (held != null && result.effect() != RequestResult.ReplyTiming.NONE) {
             held.makeAuthoritative(); // The client must take the attributes that it has changed.
         }
-        session.dependOn(Math.max(fs.snapshots().changedIn(), fs.namespace().inheritanceChangedIn()));
+        session.dependOn(Math.max(tree.snapshots().changedIn(), tree.namespace().inheritanceChangedIn()));
         return new ClientReply(
                 request.message.tid(),
                 request.message.code(),
                 -result.errno(),
-                fs.map().epoch(),
+                cluster.mdsMap().epoch(),
                 safe,
                 !showsParent(session, target)
                         ? null
@@ -81,7 +87,7 @@ final class ReplyBuilder {
     private boolean hasCap(MdsSession session, @Nullable Inode inode) {
         return inode != null
                 && session.capOn(inode.ino) != null
-                && fs.subtrees().serves(inode);
+                && tree.subtrees().serves(inode);
     }
 
     /**
@@ -95,7 +101,7 @@ final class ReplyBuilder {
 
     /** Returns a final reply that describes no inode. */
     ClientReply bare(ClientRequest request, int errno, Bytes extra) {
-        int epoch = fs.map().epoch();
+        int epoch = cluster.mdsMap().epoch();
         return new ClientReply(request.tid(), request.code(), -errno, epoch, true, null, null, extra, Bytes.EMPTY);
     }
 
@@ -105,13 +111,13 @@ final class ReplyBuilder {
      */
     private ClientReply.Dentry dentry(MdsSession session, ResolvedPath target, boolean changed) {
         Inode directory = target.directory();
-        boolean contended = fs.nanoTime() < directory.contendedUntilNanos();
+        boolean contended = clock.nanoTime() < directory.contendedUntilNanos();
         int offered = contended ? SHARED & ~FILE_SHARED : changed ? SHARED | FILE_EXCL : SHARED;
         // The reply has the realms above a file's primary link, and a new capability must not name another one.
         Inode inode = target.inode();
         boolean lacksRealm = inode != null
                 && session.capOn(directory.ino) == null
-                && !fs.realms().isInTrace(directory, inode);
+                && !tree.realms().isInTrace(directory, inode);
         InodeStat stat = stat(session, directory, target.snapshot(), offered, lacksRealm ? null : directory);
         boolean leased =
                 (stat.cap().caps() & FILE_SHARED) == 0 && inode != null && !directory.isReplica() && !lacksRealm;
@@ -121,7 +127,7 @@ final class ReplyBuilder {
 
     /** Returns the dirfrag stat of a reply, which tells the client the rank for its requests in a directory. */
     DirStat dirStat(Inode directory) {
-        return new DirStat(0, directory.isReplica() ? 0 : fs.subtrees().self);
+        return new DirStat(0, directory.isReplica() ? 0 : tree.subtrees().self);
     }
 
     /**
@@ -164,15 +170,15 @@ final class ReplyBuilder {
         InodeStat.CapGrant grant = new InodeStat.CapGrant(SHARED | FILE_CACHE | FILE_READ, 0, 0, 0, 0, 0, true);
         SnapshotTable.Snapshot taken = null;
         boolean hasOtherRealm = snapshot == InodeStat.HEAD
-                && (inRealm == null || inode != inRealm && fs.realms().isRealm(inode));
-        boolean served = fs.subtrees().serves(inode) && !hasOtherRealm;
+                && (inRealm == null || inode != inRealm && tree.realms().isRealm(inode));
+        boolean served = tree.subtrees().serves(inode) && !hasOtherRealm;
         if (!served) {
             grant = InodeStat.CapGrant.NONE; // The client asks the inode's rank before it relies on the attributes.
         } else if (snapshot == InodeStat.HEAD) {
             Cap cap = coherence.caps().capOf(session, inode);
             coherence.caps().issueInReply(cap, offered);
             cap.setSentXattrVersion(xattrs.version());
-            int migrateSeq = (int) fs.subtrees().clock();
+            int migrateSeq = (int) tree.subtrees().clock();
             if (!mustAskToWrite(cap)) {
                 cap.makeAuthoritative();
             }
@@ -182,13 +188,13 @@ final class ReplyBuilder {
                     cap.id,
                     cap.seq(),
                     migrateSeq,
-                    fs.realms().of(inRealm),
+                    tree.realms().of(inRealm),
                     cap.isAuthoritative());
         } else if (inode.at(snapshot) != null && !inode.isAssumedIn(snapshot)) {
-            taken = fs.snapshots().get(snapshot);
+            taken = tree.snapshots().get(snapshot);
         }
         session.observe(inode);
-        version = Math.max(version + 2, (long) fs.map().epoch() << 40);
+        version = Math.max(version + 2, (long) cluster.mdsMap().epoch() << 40);
         String pin = a.policies().get(ExportPin.FIXED);
         return new InodeStat(
                 inode.ino,

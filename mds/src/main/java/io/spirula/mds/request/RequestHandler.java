@@ -9,6 +9,9 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.ErrnoException;
+import io.spirula.mds.state.FairScheduler;
+import io.spirula.mds.state.RankClusterAccess;
+import io.spirula.mds.store.RankStorage;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -17,16 +20,38 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handler of one MDS operation, with the permissions that it requires. The permissions are checked here; the
- * handlers check none, and nothing else calls them.
- *
- * @param handler returns null if it sends the reply later by itself
+ * The table of the MDS operations, with the permissions that each requires. The permissions are checked here; the
+ * operations check none, and nothing else calls them.
  */
-record RequestHandler(Function<MdsRequest, @Nullable RequestResult> handler, List<RequiredAccess> rights) {
-    private static final Map<MdsOp, RequestHandler> ALL =
-            Stream.of(MdsOp.values()).collect(Collectors.toMap(op -> op, RequestHandler::declare));
+final class RequestHandler {
+    /** An operation, whose {@code handler} returns null if it sends the reply later by itself. */
+    private record Operation(Function<MdsRequest, @Nullable RequestResult> handler, List<RequiredAccess> rights) {}
 
-    private static RequestHandler declare(MdsOp op) {
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final FairScheduler scheduler;
+    private final LayoutOps layouts;
+    private final VirtualXattrs virtualXattrs;
+    private final XattrOps xattrs;
+    private final CreateOps creates;
+    private final SetattrOps setattr;
+    private final SnapshotOps snapshots;
+    private final Map<MdsOp, Operation> operations;
+
+    RequestHandler(RankStorage storage, RankClusterAccess cluster, FairScheduler scheduler) {
+        this.storage = storage;
+        this.cluster = cluster;
+        this.scheduler = scheduler;
+        layouts = new LayoutOps(cluster);
+        virtualXattrs = new VirtualXattrs(layouts, cluster.logLimit());
+        xattrs = new XattrOps(virtualXattrs);
+        creates = new CreateOps(cluster, layouts);
+        setattr = new SetattrOps(cluster);
+        snapshots = new SnapshotOps(cluster);
+        operations = Stream.of(MdsOp.values()).collect(Collectors.toMap(op -> op, this::declare));
+    }
+
+    private Operation declare(MdsOp op) {
         return switch (op) {
             case LOOKUP -> of(LookupOps::lookup, READ_TARGET);
             case GETATTR, LOOKUPSNAP -> of(LookupOps::getattr, READ_TARGET);
@@ -34,41 +59,45 @@ record RequestHandler(Function<MdsRequest, @Nullable RequestResult> handler, Lis
             case LOOKUPPARENT, LOOKUPNAME -> of(LookupOps::byNumber, FIND_INODE, FIND_PARENT);
             case READDIR -> of(LookupOps::readdir, READ_TARGET, SEARCH_TARGET);
             case OPEN -> of(OpenOps::open, OPEN_TARGET);
-            case CREATE -> of(CreateOps::create, OPEN_OR_CREATE);
-            case MKNOD -> of(CreateOps::mknod, CREATE_INODE);
-            case MKDIR -> of(CreateOps::mkdir, CREATE_INODE);
-            case SYMLINK -> of(CreateOps::symlink, CREATE_INODE);
+            case CREATE -> of(creates::create, OPEN_OR_CREATE);
+            case MKNOD -> of(creates::mknod, CREATE_INODE);
+            case MKDIR -> of(creates::mkdir, CREATE_INODE);
+            case SYMLINK -> of(creates::symlink, CREATE_INODE);
             case LINK -> of(LinkOps::link, CHANGE_NAME, LINK_SOURCE);
             case UNLINK, RMDIR -> of(LinkOps::unlink, CHANGE_NAME);
             case RENAME -> of(LinkOps::rename, REMOVE_SOURCE, CHANGE_NAME);
-            case SETATTR -> of(SetattrOps::run, WRITE_TARGET, OWN_TARGET);
-            case SETXATTR, RMXATTR -> of(XattrOps::change, WRITE_TARGET, SET_XATTR);
-            case GETVXATTR -> of(VirtualXattrs::get, READ_TARGET);
-            case SETLAYOUT, SETDIRLAYOUT -> of(LayoutOps::setLegacy, SET_POLICY);
+            case SETATTR -> of(setattr::run, WRITE_TARGET, OWN_TARGET);
+            case SETXATTR, RMXATTR -> of(xattrs::change, WRITE_TARGET, SET_XATTR);
+            case GETVXATTR -> of(virtualXattrs::get, READ_TARGET);
+            case SETLAYOUT, SETDIRLAYOUT -> of(layouts::setLegacy, SET_POLICY);
             case GETFILELOCK -> of(FileLockOps::get, READ_TARGET);
             case SETFILELOCK -> of(FileLockOps::set, READ_TARGET, LOCK_TARGET);
-            case LSSNAP -> of(SnapshotOps::list, READ_TARGET);
+            case LSSNAP -> of(snapshots::list, READ_TARGET);
             case READDIR_SNAPDIFF -> of(SnapshotDiff::list, READ_TARGET, SEARCH_TARGET, READ_ALL_VERSIONS);
-            case FILE_BLOCKDIFF -> of(BlockDiff::run, READ_TARGET, READ_SOURCE);
-            case MKSNAP -> of(SnapshotOps::make, SNAPSHOT);
-            case RMSNAP -> of(SnapshotOps::remove, SNAPSHOT);
-            case RENAMESNAP -> of(SnapshotOps::rename, SNAPSHOT);
+            case FILE_BLOCKDIFF ->
+                of(request -> BlockDiff.run(request, storage.pools(), scheduler), READ_TARGET, READ_SOURCE);
+            case MKSNAP -> of(snapshots::make, SNAPSHOT);
+            case RMSNAP -> of(snapshots::remove, SNAPSHOT);
+            case RENAMESNAP -> of(snapshots::rename, SNAPSHOT);
         };
     }
 
-    private static RequestHandler of(
+    private static Operation of(
             Function<MdsRequest, @Nullable RequestResult> handler, RequiredAccess first, RequiredAccess... more) {
-        return new RequestHandler(
+        return new Operation(
                 handler, Stream.concat(Stream.of(first), Stream.of(more)).toList());
     }
 
     /** Authorizes a request and runs its handler. Both happen again on each retry. */
-    static @Nullable RequestResult run(MdsRequest request) {
-        RequestHandler operation = ErrnoException.ifNull(ALL.get(request.op), Errno.EOPNOTSUPP);
+    @Nullable
+    RequestResult run(MdsRequest request) {
+        Operation operation = ErrnoException.ifNull(operations.get(request.op), Errno.EOPNOTSUPP);
         for (RequiredAccess right : operation.rights) {
             ErrnoException.unless(right.isHeldBy(request), Errno.EACCES);
         }
-        ErrnoException.unless(request.isReplay() || !request.fs.isFull() || isAllowedWhileFull(request), Errno.ENOSPC);
+        ErrnoException.unless(
+                request.isReplay() || !cluster.isFull(storage.metadataPoolId()) || isAllowedWhileFull(request),
+                Errno.ENOSPC);
         request.isEntitledToRecall = true; // The request is permitted, whichever further inodes it needs.
         return operation.handler.apply(request);
     }

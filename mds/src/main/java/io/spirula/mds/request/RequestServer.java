@@ -4,6 +4,7 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.ClientRequestForward;
@@ -21,13 +22,17 @@ import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.ExportPin;
 import io.spirula.mds.state.ExportedSubtree;
+import io.spirula.mds.state.FairScheduler;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
+import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.MessageMemoryEstimator;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.RetryException;
 import io.spirula.mds.state.SubtreeMap;
 import io.spirula.mds.state.WrongRankException;
+import io.spirula.mds.store.RankStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -62,8 +67,13 @@ public final class RequestServer {
     /** The number of forwards after which a request fails whose client may not make the subtree return. */
     private static final int MAX_FORWARDS_OF_READERS = 60;
 
-    final RankContext fs;
-    final CoherenceServices coherence;
+    private final FileTree tree;
+    private final RankStorage storage;
+    private final RankClusterAccess cluster;
+    private final Reactor reactor;
+    private final MdsSettings settings;
+    private final FairScheduler scheduler;
+    private final CoherenceServices coherence;
     final FsChangeHookInvoker hooks;
     final ReplyBuilder replies;
 
@@ -71,33 +81,57 @@ public final class RequestServer {
     private final Set<MdsRequest> waiting = new LinkedHashSet<>();
     private final List<MdsRequest> awaitingMemory = new ArrayList<>();
     private final Set<Long> usedPins = new LinkedHashSet<>();
-    private final IntPredicate isHandingOverTo;
+    private final RequestHandler handler;
+    private final PerfCounters counters = new PerfCounters("mds");
     private final Counter forwards;
     private final Counter requests;
     private final LatencyCounter replyLatency;
+    private IntPredicate isHandingOverTo = _ -> false;
 
     /**
      * Creates the server.
      *
      * @param sessions a view of all sessions
-     * @param isHandingOverTo returns whether a rank has yet to confirm subtrees that this rank has exported to it
      */
     public RequestServer(
-            RankContext fs,
+            FileTree tree,
+            RankStorage storage,
+            RankClusterAccess cluster,
+            Reactor reactor,
+            MdsSettings settings,
+            FairScheduler scheduler,
             CoherenceServices coherence,
             FsChangeHookInvoker hooks,
-            Collection<MdsSession> sessions,
-            IntPredicate isHandingOverTo,
-            PerfCounters counters) {
-        this.isHandingOverTo = isHandingOverTo;
-        this.fs = fs;
+            Collection<MdsSession> sessions) {
+        this.tree = tree;
+        this.storage = storage;
+        this.cluster = cluster;
+        this.reactor = reactor;
+        this.settings = settings;
+        this.scheduler = scheduler;
         this.coherence = coherence;
         this.hooks = hooks;
         this.sessions = sessions;
-        replies = new ReplyBuilder(fs, coherence);
+        handler = new RequestHandler(storage, cluster, scheduler);
+        replies = new ReplyBuilder(tree, cluster, reactor.clock(), coherence);
         requests = counters.counter("request", PerfCounters.Description.shown("Requests", "req", 10));
         forwards = counters.counter("forward", PerfCounters.Description.shown("Forwarding request", "fwd", 8));
         replyLatency = counters.latency("reply_latency", PerfCounters.Description.shown("Reply latency", "rlat", 10));
+    }
+
+    /**
+     * Sets the test for ranks that have not confirmed a handover of subtrees yet. Requests are not forwarded to them.
+     */
+    public void setHandoverCheck(IntPredicate check) {
+        isHandingOverTo = check;
+    }
+
+    public PerfCounters counters() {
+        return counters;
+    }
+
+    MdsRequest newRequest(MdsSession session, ClientRequest message, Runnable ended) {
+        return new MdsRequest(tree, cluster, reactor.clock(), settings, coherence, this, session, message, ended);
     }
 
     /** Handles a request. {@code ended} runs when it is carried out, which may be before it is durable. */
@@ -113,7 +147,7 @@ public final class RequestServer {
             if (message.op() == MdsOp.RENAME) {
                 coherence.caps().correct(session, message.path2().ino());
             }
-            session.dependOn(fs.journal().newestBatch());
+            session.dependOn(storage.journal().newestBatch());
             // The kernel rejects the number of the new inode in the reply to a mkdir, mknod or symlink.
             session.send(replies.bare(message, 0, Bytes.EMPTY));
             ended.run();
@@ -124,7 +158,7 @@ public final class RequestServer {
             session.send(replies.bare(message, Errno.EBUSY, Bytes.EMPTY));
             ended.run();
         } else if (session.beginRequest(message.tid())) {
-            MdsRequest request = new MdsRequest(this, session, message, ended);
+            MdsRequest request = newRequest(session, message, ended);
             request.createdBefore = created;
             session.account.addRequestBytes(MessageMemoryEstimator.of(message));
             run(request);
@@ -140,7 +174,7 @@ public final class RequestServer {
     private boolean admits(CephxKeyResourceUsage account, ClientRequest message) {
         boolean frees = message.args() instanceof RequestArgs.FileLockArgs args
                 && args.lock().type() == FileLock.UNLOCK;
-        long most = fs.settings().limits().requestBytesPerKey();
+        long most = settings.limits().requestBytesPerKey();
         return account.requestBytes() + MessageMemoryEstimator.of(message) <= (frees ? most * 9 / 8 : most);
     }
 
@@ -159,7 +193,7 @@ public final class RequestServer {
         if (session.account.hasRoomFor(session) || request.op == MdsOp.SETFILELOCK || request.isReplay()) {
             return;
         }
-        ErrnoException.unless(fs.nanoTime() - request.startNanos < MEMORY_WAIT_NANOS, Errno.ENOMEM);
+        ErrnoException.unless(reactor.clock().nanoTime() - request.startNanos < MEMORY_WAIT_NANOS, Errno.ENOMEM);
         request.release();
         request.settle();
         awaitingMemory.add(request);
@@ -168,12 +202,22 @@ public final class RequestServer {
 
     /** Retries the requests that wait for memory, and those whose deadline has passed. */
     public void tick() {
-        awaitingMemory.forEach(fs.reactor()::execute);
+        awaitingMemory.forEach(this::scheduleLater);
         awaitingMemory.clear();
         List.copyOf(waiting).forEach(MdsRequest::wakeIfOverdue);
     }
 
-    void run(MdsRequest request) {
+    /** Runs a request again when it is the turn of its client's key. */
+    void schedule(MdsRequest request) {
+        scheduler.submit(request.session.account, 0, () -> run(request));
+    }
+
+    /** Schedules a request in a later turn of the reactor. */
+    void scheduleLater(MdsRequest request) {
+        reactor.execute(request);
+    }
+
+    private void run(MdsRequest request) {
         attempt(request);
         request.home = null; // The cache may drop the inode while the request waits.
     }
@@ -207,7 +251,7 @@ public final class RequestServer {
             finish(request, RequestResult.error(Errno.ESTALE));
             return;
         }
-        SubtreeMap subtrees = fs.subtrees();
+        SubtreeMap subtrees = tree.subtrees();
         ExportedSubtree own = request.home == null ? null : subtrees.of(request.home);
         boolean circles = subtrees.self == 0 && request.message.forwards() >= MAX_FORWARDS;
         // The client states the number of forwards, so one that may only read gets no subtree back for it.
@@ -251,7 +295,7 @@ public final class RequestServer {
     }
 
     private boolean mayWriteIn(MdsRequest request, WrongRankException place) {
-        return fs.subtrees().all().stream()
+        return tree.subtrees().all().stream()
                 .anyMatch(subtree ->
                         place.mayBeIn(subtree) && request.session.access().reaches(subtree, true));
     }
@@ -260,11 +304,11 @@ public final class RequestServer {
         forget(request);
         forwards.increment();
         var message = new ClientRequestForward(request.message.tid(), rank, request.message.forwards() + 1);
-        Runnable send = () -> request.session.sendAfterMap(fs.cluster(), message);
+        Runnable send = () -> request.session.sendAfterMap(cluster, message);
         if (message.forwards() <= QUICK_FORWARDS) {
             send.run();
         } else {
-            fs.reactor().schedule(Duration.ofSeconds(1), send);
+            reactor.schedule(Duration.ofSeconds(1), send);
         }
         request.ended.run();
     }
@@ -276,7 +320,7 @@ public final class RequestServer {
      */
     public boolean blocksExports() {
         return waiting.stream()
-                .anyMatch(request -> request.crossesBorder ? fs.subtrees().self == 0 : request.createdBefore != null);
+                .anyMatch(request -> request.crossesBorder ? tree.subtrees().self == 0 : request.createdBefore != null);
     }
 
     /**
@@ -288,7 +332,7 @@ public final class RequestServer {
     }
 
     private void notePin(@Nullable Inode used) {
-        int ranks = fs.subtrees().self == 0 ? fs.map().maxMds() : 0;
+        int ranks = tree.subtrees().self == 0 ? cluster.mdsMap().maxMds() : 0;
         ExportPin pin = used != null && ranks > 1 ? ExportPin.above(used, ranks) : null;
         if (pin != null && usedPins.size() < MAX_USED_PINS) {
             usedPins.add(pin.directory().ino);
@@ -310,11 +354,11 @@ public final class RequestServer {
 
     private @Nullable RequestResult dispatch(MdsRequest request) {
         awaitMemory(request);
-        if (request.op != null && request.op.isWrite() && fs.journal().isBehind()) {
-            fs.journal().whenAdvanced(request);
+        if (request.op != null && request.op.isWrite() && storage.journal().isBehind()) {
+            storage.journal().whenAdvanced(request);
             throw new RetryException();
         }
-        return request.attempt(RequestHandler::run);
+        return request.attempt(handler::run);
     }
 
     void finish(MdsRequest request, RequestResult result) {
@@ -328,10 +372,10 @@ public final class RequestServer {
             session.denied(request::toString);
         }
         if (request.isReplay() && result.errno() != 0 && session.isOpen()) {
-            fs.logLimit()
+            cluster.logLimit()
                     .log(
                             session.account.key,
-                            fs.log()::warn,
+                            cluster.log()::warn,
                             () -> "a change of client " + session + " is lost, because its replay fails: " + request.op
                                     + ": " + Errno.textOf(result.errno()));
         }
@@ -340,7 +384,7 @@ public final class RequestServer {
         }
         request.settle();
         notePin(request.home);
-        replyLatency.add(fs.nanoTime() - request.startNanos);
+        replyLatency.add(reactor.clock().nanoTime() - request.startNanos);
         request.ended.run();
     }
 
@@ -351,10 +395,10 @@ public final class RequestServer {
     private boolean probesAncestor(MdsRequest request) {
         FilePath path = request.message.path();
         if (request.op == MdsOp.LOOKUPINO) { // The kernel asks for the roots of the realms.
-            Inode inode = fs.cache().cached(path.ino());
+            Inode inode = tree.cache().cached(path.ino());
             return inode != null
                     && (inode.isRoot()
-                            || fs.realms().isRealm(inode)
+                            || tree.realms().isRealm(inode)
                                     && request.session.access().dependsOn(EscapedUtf8.encode(inode.path())));
         }
         return request.op == MdsOp.GETATTR
@@ -371,17 +415,17 @@ public final class RequestServer {
                     request.message.tid(), result.created() && target != null ? target.existing().ino : 0);
 
             early = result.effect() == RequestResult.ReplyTiming.REPLAYABLE
-                    && fs.settings().earlyReply()
+                    && settings.earlyReply()
                     && !request.isReplay()
                     && !session.isHeldBack();
             if (!early) {
-                session.dependOn(fs.journal().openBatch());
+                session.dependOn(storage.journal().openBatch());
             }
         }
         session.send(replies.build(request, result, !early));
         if (early) {
             ClientReply safe = replies.bare(request.message, 0, Bytes.EMPTY);
-            fs.journal().whenDurable(fs.journal().openBatch(), () -> session.send(safe));
+            storage.journal().whenDurable(storage.journal().openBatch(), () -> session.send(safe));
         }
     }
 
@@ -411,10 +455,10 @@ public final class RequestServer {
     /** Describes the requests that have been waiting for at least a while, the oldest first. */
     public List<Json> waitingFor(Duration least) {
         return waiting.stream()
-                .filter(request -> fs.nanoTime() - request.startNanos >= least.toNanos())
+                .filter(request -> reactor.clock().nanoTime() - request.startNanos >= least.toNanos())
                 .map(request -> Json.object()
                         .put("description", request.toString())
-                        .put("age", (fs.nanoTime() - request.startNanos) / 1e9))
+                        .put("age", (reactor.clock().nanoTime() - request.startNanos) / 1e9))
                 .toList();
     }
 }

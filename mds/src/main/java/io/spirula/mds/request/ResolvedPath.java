@@ -72,7 +72,7 @@ record ResolvedPath(
             ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
             ErrnoException.unless(name.size() <= MAX_NAME_BYTES, Errno.ENAMETOOLONG);
             long step = directory.isReplica() && at.snapshot == HEAD
-                    ? request.fs.subtrees().step(new Inode.ParentDentry(directory.ino, name))
+                    ? request.tree.subtrees().step(new Inode.ParentDentry(directory.ino, name))
                     : 0;
             request.home = at.snapshot == HEAD ? earlier : request.home;
             if (step != 0) {
@@ -96,7 +96,7 @@ record ResolvedPath(
                         ? null
                         : at.snapshot == HEAD ? request.entry(ino) : request.entry(ino, directory, at.snapshot);
                 if (inode != null && at.snapshot == HEAD && inode.disowns(directory, name)) {
-                    directory.directory().reportDamage(request.fs.damage());
+                    directory.directory().reportDamage(request.tree.damage());
                     throw new ErrnoException(Errno.EIO);
                 }
                 at = new ResolvedPath(directory, name, inode, at.snapshot);
@@ -122,7 +122,7 @@ record ResolvedPath(
     private ResolvedPath usedBy(MdsRequest request, @Nullable Inode earlier) {
         if (parent != null && ON_NAMES.contains(request.op)) {
             request.use(parent);
-            if (inode != null && !request.fs.subtrees().isRoot(inode.ino)) {
+            if (inode != null && !request.tree.subtrees().isRoot(inode.ino)) {
                 request.use(inode);
             }
         } else if (inode != null) {

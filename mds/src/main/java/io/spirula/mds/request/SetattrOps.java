@@ -11,6 +11,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
+import io.spirula.mds.state.RankClusterAccess;
 
 /** Handles changes of an inode's owner, mode, times and size. */
 final class SetattrOps {
@@ -20,9 +21,13 @@ final class SetattrOps {
     /** The bits of the setattr mask that set the fscrypt context and the size of an encrypted file. */
     private static final int FSCRYPT = 3 << 11;
 
-    private SetattrOps() {}
+    private final RankClusterAccess cluster;
 
-    static RequestResult run(MdsRequest request) {
+    SetattrOps(RankClusterAccess cluster) {
+        this.cluster = cluster;
+    }
+
+    RequestResult run(MdsRequest request) {
         var args = (RequestArgs.Setattr) request.message.args();
         Inode inode = request.target().changeable();
         ModeAndOwner wanted = owner(inode.attributes(), args);
@@ -31,10 +36,10 @@ final class SetattrOps {
             ErrnoException.unless(
                     inode.attributes().isFile(), inode.attributes().isDirectory() ? Errno.EISDIR : Errno.EINVAL);
             ErrnoException.unless(
-                    args.size() >= 0 && args.size() <= request.fs.map().maxFileSize(), Errno.EFBIG);
+                    args.size() >= 0 && args.size() <= cluster.mdsMap().maxFileSize(), Errno.EFBIG);
             boolean cutsInline = args.size() > 0
                     && args.size() < inode.attributes().inline().data().size();
-            ErrnoException.unless(!cutsInline || request.fs.namespace().hasRoom(inode), Errno.ENOSPC);
+            ErrnoException.unless(!cutsInline || request.tree.namespace().hasRoom(inode), Errno.ENOSPC);
             prepareResize(request, inode);
         }
         if (args.has(MODE | UID | GID | BTIME | KILL_SGUID | KILL_SUID | KILL_SGID)) {
@@ -44,7 +49,7 @@ final class SetattrOps {
             request.acquire(inode, FILE_SHARED, ANY_FILE_WRITE);
         }
         request.announce(ResolvedPath.of(inode), null);
-        request.fs.namespace().update(inode, args.has(LENGTH) ? null : request.session, now -> {
+        request.tree.namespace().update(inode, args.has(LENGTH) ? null : request.session, now -> {
             if (args.has(LENGTH)) {
                 resize(request, inode, args.size());
             }

@@ -44,7 +44,7 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         ErrnoException.unless(
                 own != InodeStat.HEAD && args.other() != InodeStat.HEAD && own != args.other(), Errno.EINVAL);
         // The histories also answer for the snapshots of unrelated directories, which the client must not read here.
-        Snapshot other = ErrnoException.ifNull(request.fs.snapshots().get(args.other()), Errno.ENOENT);
+        Snapshot other = ErrnoException.ifNull(request.tree.snapshots().get(args.other()), Errno.ENOENT);
         Inode base = request.inodeOrReplica(request.message.path().ino());
         ErrnoException.unless(contains(request, other, base) || contains(request, other, directory), Errno.ENOENT);
         var diff = new SnapshotDiff(request, directory, Math.min(own, other.id()), Math.max(own, other.id()));
@@ -53,7 +53,7 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
     }
 
     private static boolean contains(MdsRequest request, Snapshot snapshot, Inode inode) {
-        return request.fs.realms().containing(inode).contains(snapshot.id());
+        return request.tree.realms().containing(inode).contains(snapshot.id());
     }
 
     private ReaddirPage page(RequestArgs.Readdir args) {
@@ -90,7 +90,7 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         if (entries.isEmpty() && !ends) {
             request.comparedKey = endsFragment && next != null ? next.startKey() : compared;
             request.reads = 0;
-            request.fs.reactor().execute(request);
+            request.server.scheduleLater(request);
             throw new RetryException();
         }
         int flags = ReaddirPage.HASH_ORDER | (ends ? ReaddirPage.END : 0);
@@ -116,7 +116,7 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
             for (long ino : new long[] {name.before, name.after == name.before ? 0 : name.after}) {
                 if (ino != 0) {
                     inodes.add(new LookupOps.DentryRef(name.key, ino));
-                    budget -= request.fs.cache().expectedBytes(ino);
+                    budget -= request.tree.cache().expectedBytes(ino);
                 }
             }
         }

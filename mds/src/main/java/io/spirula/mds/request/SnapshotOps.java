@@ -17,6 +17,7 @@ import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
+import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.state.SnapshotTable;
 import io.spirula.mds.state.SnapshotTable.Snapshot;
 import java.util.ArrayList;
@@ -38,17 +39,21 @@ final class SnapshotOps {
      */
     private static final int MAX_PER_KEY = 512;
 
-    private SnapshotOps() {}
+    private final RankClusterAccess cluster;
+
+    SnapshotOps(RankClusterAccess cluster) {
+        this.cluster = cluster;
+    }
 
     /**
      * Returns the snapshots that appear in a directory's {@code .snap}, by name. As in Ceph, a snapshot of a present or
      * former ancestor is named {@code _NAME_INO}.
      */
     private static Map<Bytes, Snapshot> visible(MdsRequest request, Inode directory) {
-        request.session.dependOn(request.fs.snapshots().changedIn());
+        request.session.dependOn(request.tree.snapshots().changedIn());
         Map<Bytes, Snapshot> byName = new LinkedHashMap<>();
-        for (long id : request.fs.realms().shownIn(directory)) {
-            Snapshot snapshot = requireNonNull(request.fs.snapshots().get(id));
+        for (long id : request.tree.realms().shownIn(directory)) {
+            Snapshot snapshot = requireNonNull(request.tree.snapshots().get(id));
             if (snapshot.directory() == directory.ino) {
                 byName.put(snapshot.name(), snapshot);
             } else if (directory.at(id) != null) {
@@ -64,7 +69,7 @@ final class SnapshotOps {
         return ErrnoException.ifNull(visible(request, directory).get(name), Errno.ENOENT);
     }
 
-    static RequestResult list(MdsRequest request) {
+    RequestResult list(MdsRequest request) {
         Inode directory = request.target().changeable();
         ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         Bytes last = request.message.path2().path();
@@ -85,15 +90,15 @@ final class SnapshotOps {
         return RequestResult.read(directory, InodeStat.HEAD).withExtra(ReaddirPage.CODEC.toBytes(listing));
     }
 
-    static RequestResult make(MdsRequest request) {
+    RequestResult make(MdsRequest request) {
         Inode directory = directory(request);
         Bytes name = newName(request, directory);
-        SnapshotTable snapshots = request.fs.snapshots();
+        SnapshotTable snapshots = request.tree.snapshots();
         Inode subvolume = VirtualXattrs.subvolumeOf(directory);
         ErrnoException.unless(
-                request.fs.map().has(MdsMap.ALLOW_SNAPS) && (subvolume == null || subvolume == directory), Errno.EPERM);
+                cluster.mdsMap().has(MdsMap.ALLOW_SNAPS) && (subvolume == null || subvolume == directory), Errno.EPERM);
         ErrnoException.unless(
-                snapshots.of(directory.ino).size() < request.fs.settings().snapshotsPerDirectory(), Errno.EMLINK);
+                snapshots.of(directory.ino).size() < request.settings.snapshotsPerDirectory(), Errno.EMLINK);
         ErrnoException.unless(snapshots.all().size() < MAX_SNAPSHOTS, Errno.EMLINK);
         ErrnoException.unless(request.session.access().allowsAll() || takenByKey(request) < MAX_PER_KEY, Errno.EMLINK);
         Map<Bytes, Bytes> metadata = metadata(request.message.data());
@@ -102,7 +107,7 @@ final class SnapshotOps {
         request.announce(new ResolvedPath(null, name, directory, InodeStat.HEAD), null);
         count(request, directory, 1);
         long id = nextId(request);
-        boolean wasRealm = request.fs.realms().isRealm(directory);
+        boolean wasRealm = request.tree.realms().isRealm(directory);
         boolean hasOuterLinks =
                 Inode.nearest(directory, at -> at.isCrossed() && (at == directory || at.isRoot())) != null;
         var snapshot = new Snapshot(
@@ -113,7 +118,7 @@ final class SnapshotOps {
     }
 
     private static long takenByKey(MdsRequest request) {
-        return request.fs.snapshots().all().stream()
+        return request.tree.snapshots().all().stream()
                 .filter(snapshot -> snapshot.key().equals(request.session.account.key))
                 .mapToLong(snapshot -> 1
                         + XattrOps.sizeOf(snapshot.metadata()) / 1024
@@ -121,19 +126,19 @@ final class SnapshotOps {
                 .sum();
     }
 
-    static RequestResult remove(MdsRequest request) {
+    RequestResult remove(MdsRequest request) {
         Inode directory = directory(request);
         Snapshot snapshot = find(request, directory, name(request.message.path()));
         request.recallAll(directory);
         request.announce(new ResolvedPath(null, snapshot.name(), directory, InodeStat.HEAD), null);
-        request.fs.snapshots().remove(snapshot, request.time());
+        request.tree.snapshots().remove(snapshot, request.time());
         count(request, directory, -1);
         request.coherence.realms().announceSnapshot(ClientSnap.DESTROY, snapshot, directory, true);
         // libcephfs would take a directory in the reply for the removed inode, and cache its name as missing.
         return RequestResult.of(RequestResult.ReplyTiming.FINAL, null);
     }
 
-    static RequestResult rename(MdsRequest request) {
+    RequestResult rename(MdsRequest request) {
         ErrnoException.unless(
                 request.message.path().ino() == request.message.path2().ino(), Errno.EINVAL);
         Inode directory = directory(request);
@@ -145,7 +150,7 @@ final class SnapshotOps {
         count(request, directory, 0);
         var renamed =
                 new Snapshot(old.id(), directory.ino, name, old.time(), old.metadata(), old.key(), old.hasOuterLinks());
-        request.fs.snapshots().put(renamed, request.time());
+        request.tree.snapshots().put(renamed, request.time());
         return RequestResult.of(RequestResult.ReplyTiming.FINAL, target);
     }
 
@@ -190,17 +195,17 @@ final class SnapshotOps {
      */
     private static void count(MdsRequest request, Inode directory, int added) {
         var change = new RecursiveStats(0, 0, 0, added, request.time());
-        request.fs.namespace().update(directory, null, now -> {
+        request.tree.namespace().update(directory, null, now -> {
             now.setTree(now.tree().plus(change));
             now.changed(request.time());
         });
     }
 
     /** Returns a new snapshot id that no data pool has used, not even before it belonged to this file system. */
-    private static long nextId(MdsRequest request) {
-        long last = request.fs.snapshots().seq();
-        for (long id : request.fs.map().dataPools()) {
-            PgPool pool = request.fs.cluster().osdMap().pool(id);
+    private long nextId(MdsRequest request) {
+        long last = request.tree.snapshots().seq();
+        for (long id : cluster.mdsMap().dataPools()) {
+            PgPool pool = cluster.osdMap().pool(id);
             last = Math.max(last, pool == null ? 0 : pool.snapContext().sequence());
         }
         return last + SnapshotTable.SEQ_STEP;

@@ -2,6 +2,7 @@ package io.spirula.mds.request;
 
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.message.cephfs.Quota;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.ErrnoException;
@@ -49,16 +50,22 @@ final class VirtualXattrs {
     private static final Pattern UNSUPPORTED = Pattern.compile(
             "ceph\\.(dir\\.(charmap|casesensitive|normalization|encoding)|quiesce\\..*|fscrypt\\..*|alternate_name)");
 
-    private VirtualXattrs() {}
+    private final LayoutOps layouts;
+    private final LogRateLimiter logLimit;
 
-    static RequestResult get(MdsRequest request) {
+    VirtualXattrs(LayoutOps layouts, LogRateLimiter logLimit) {
+        this.layouts = layouts;
+        this.logLimit = logLimit;
+    }
+
+    RequestResult get(MdsRequest request) {
         ResolvedPath target = request.target();
 
         Inode inode = target.existing();
         InodeAttributes now = inode.atOrNow(target.snapshot());
         String name = request.message.path2().path().utf8();
         String value = LayoutOps.isLayout(name, now)
-                ? LayoutOps.text(request, inode, target.snapshot(), name)
+                ? layouts.text(request, inode, target.snapshot(), name)
                 : now.isDirectory() ? text(now, name) : null;
         String found = ErrnoException.ifNull(value, Errno.ENODATA);
         return RequestResult.EMPTY.withExtra(
@@ -80,10 +87,10 @@ final class VirtualXattrs {
      *
      * @param value null to remove the attribute
      */
-    static RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
+    RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
         ErrnoException.unless(!UNSUPPORTED.matcher(name).matches(), value == null ? Errno.ENODATA : Errno.EOPNOTSUPP);
         if (name.startsWith(LayoutOps.xattrPrefix(inode.attributes()))) {
-            return LayoutOps.set(request, inode, name, value);
+            return layouts.set(request, inode, name, value);
         }
         ErrnoException.unless(inode.attributes().isDirectory(), Errno.EINVAL);
         if (name.startsWith(QUOTA)) {
@@ -141,7 +148,7 @@ final class VirtualXattrs {
      * Fails with EOPNOTSUPP for export pins that would have no effect: random pins, and pins below a directory that is
      * pinned to another rank.
      */
-    private static void checkPin(MdsRequest request, Inode directory, String name, String value) {
+    private void checkPin(MdsRequest request, Inode directory, String name, String value) {
         double number = Double.parseDouble(value);
         boolean pins = name.equals(PIN) ? number >= 0 : number > 0;
         String refusal = pins && name.endsWith(".random") ? "random pins are not supported" : null;
@@ -152,13 +159,10 @@ final class VirtualXattrs {
         }
         if (refusal != null) {
             String why = refusal;
-            request.fs
-                    .logLimit()
-                    .log(
-                            request.session.account.key,
-                            LOG::warn,
-                            () -> "cannot set " + name + " on " + CommandInvocation.shown(directory.path()) + ": "
-                                    + why);
+            logLimit.log(
+                    request.session.account.key,
+                    LOG::warn,
+                    () -> "cannot set " + name + " on " + CommandInvocation.shown(directory.path()) + ": " + why);
             throw new ErrnoException(Errno.EOPNOTSUPP);
         }
         request.requireRankZero();
@@ -183,9 +187,9 @@ final class VirtualXattrs {
     }
 
     private static RequestResult setQuota(MdsRequest request, Inode inode, Quota quota) {
-        boolean wasRealm = request.fs.realms().isRealm(inode);
+        boolean wasRealm = request.tree.realms().isRealm(inode);
         RequestResult result = update(request, inode, now -> now.setQuota(quota));
-        if (wasRealm != request.fs.realms().isRealm(inode)) {
+        if (wasRealm != request.tree.realms().isRealm(inode)) {
             request.coherence.realms().announceSplit(inode);
         }
         request.coherence.realms().announceQuota(inode);
@@ -196,8 +200,8 @@ final class VirtualXattrs {
     static RequestResult update(MdsRequest request, Inode inode, Consumer<InodeAttributes> mutation) {
         request.recallBelow(inode);
         request.announce(ResolvedPath.of(inode), null);
-        request.fs.namespace().update(inode, null, mutation.andThen(now -> now.changed(request.time())));
-        request.fs.namespace().changeInheritance();
+        request.tree.namespace().update(inode, null, mutation.andThen(now -> now.changed(request.time())));
+        request.tree.namespace().changeInheritance();
         return RequestResult.of(RequestResult.ReplyTiming.FINAL, ResolvedPath.of(inode));
     }
 

@@ -33,13 +33,17 @@ final class XattrOps {
      */
     private static final Set<Bytes> ORDINARY = Set.of(MIRROR_INFO, Bytes.of("ceph.mirror.dirty_snap_id"));
 
-    private XattrOps() {}
+    private final VirtualXattrs virtualXattrs;
+
+    XattrOps(VirtualXattrs virtualXattrs) {
+        this.virtualXattrs = virtualXattrs;
+    }
 
     static boolean isVirtual(Bytes name) {
         return name.startsWith(VIRTUAL) && !ORDINARY.contains(name);
     }
 
-    static RequestResult change(MdsRequest request) {
+    RequestResult change(MdsRequest request) {
         Inode inode = request.target().changeable();
         Bytes name = request.message.path2().path();
         int flags = request.message.args() instanceof RequestArgs.Setxattr args
@@ -49,7 +53,7 @@ final class XattrOps {
         if (isVirtual(name)) {
             ErrnoException.unless(name.size() + request.message.data().size() <= MAX_VIRTUAL_BYTES, Errno.E2BIG);
             String value = removes ? null : request.message.data().utf8();
-            return VirtualXattrs.set(request, inode, name.utf8(), value);
+            return virtualXattrs.set(request, inode, name.utf8(), value);
         }
         ErrnoException.unless(!name.isEmpty(), Errno.ERANGE);
         SortedMap<Bytes, Bytes> xattrs = decode(inode.attributes().xattrs());
@@ -63,7 +67,7 @@ final class XattrOps {
                 existed || request.op == MdsOp.SETXATTR && (flags & RequestArgs.Setxattr.REPLACE) == 0, Errno.ENODATA);
         Bytes encoded = encode(xattrs);
         ErrnoException.unless(
-                (removes || fits(request, xattrs)) && request.fs.namespace().hasRoom(inode), Errno.ENOSPC);
+                (removes || fits(request, xattrs)) && request.tree.namespace().hasRoom(inode), Errno.ENOSPC);
         int grown = encoded.size() - inode.attributes().xattrs().size();
         if (inode.attributes().isDirectory() && grown > 0) {
             ErrnoException.unless(
@@ -71,7 +75,7 @@ final class XattrOps {
         }
         request.acquire(inode, CapBits.XATTR_SHARED, 0);
         request.announce(ResolvedPath.of(inode), null);
-        request.fs.namespace().update(inode, request.session, now -> {
+        request.tree.namespace().update(inode, request.session, now -> {
             now.changeXattrs(encoded);
             now.changed(request.time());
         });
@@ -102,8 +106,7 @@ final class XattrOps {
         if (request.message.data().isEmpty()) {
             return new TreeMap<>();
         }
-        ErrnoException.unless(
-                request.message.data().size() <= 8L * request.fs.settings().xattrBytes(), Errno.ENOSPC);
+        ErrnoException.unless(request.message.data().size() <= 8L * request.settings.xattrBytes(), Errno.ENOSPC);
         try {
             SortedMap<Bytes, Bytes> xattrs = decode(request.message.data());
             ErrnoException.unless(fits(request, xattrs), Errno.ENOSPC);
@@ -115,7 +118,7 @@ final class XattrOps {
     }
 
     private static boolean fits(MdsRequest request, Map<Bytes, Bytes> xattrs) {
-        return sizeOf(xattrs) <= request.fs.settings().xattrBytes();
+        return sizeOf(xattrs) <= request.settings.xattrBytes();
     }
 
     static long sizeOf(Map<Bytes, Bytes> pairs) {

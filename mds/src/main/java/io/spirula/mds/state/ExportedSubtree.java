@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.EscapedUtf8;
+import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.message.cephfs.RecursiveStats;
 import java.util.Collections;
 import java.util.HashMap;
@@ -75,6 +76,11 @@ public final class ExportedSubtree {
 
     public void setCounted(RecursiveStats counted) {
         this.counted = counted;
+    }
+
+    /** Returns whether the subtree is with a rank that is failed or damaged, and has no daemon. */
+    public boolean isDown(MdsMap map) {
+        return phase() == MigrationState.AWAY && map.holder(rank) == null;
     }
 
     /** Returns whether the subtree has to return to rank 0. */

@@ -3,6 +3,7 @@ package io.spirula.mds.state;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.Clock;
 import io.spirula.common.invariant.Invariant;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FileSizeAndTruncation;
@@ -343,5 +344,14 @@ public final class InodeAttributes {
             }
             return a;
         });
+    }
+
+    /**
+     * Returns a client's timestamp, or the current time if the timestamp is more than a day in the future. The rctime
+     * of directories never goes back, so one wrong timestamp would stay in all ancestors.
+     */
+    public static Instant plausibleTime(Clock clock, Instant stated) {
+        Instant now = clock.now();
+        return stated.getEpochSecond() - now.getEpochSecond() > 86_400 ? now : stated;
     }
 }

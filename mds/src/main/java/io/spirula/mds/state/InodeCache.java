@@ -308,6 +308,10 @@ public final class InodeCache {
         }
     }
 
+    public MetadataFetcher reads() {
+        return reads;
+    }
+
     public DirectoryCache directories() {
         return directories;
     }

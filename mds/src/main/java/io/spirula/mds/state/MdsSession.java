@@ -100,21 +100,28 @@ public final class MdsSession implements Journal.Journalable {
     private FileLayout lastOpened = FileLayout.NONE;
     private long opensInNamespace;
 
-    /**
-     * Creates a session in the state RECONNECTING.
-     *
-     * @param metadata the client's metadata, with the name of its cephx key as {@link #ENTITY}
-     */
-    public MdsSession(RankContext fs, long id, EntityAddr address, Map<String, String> metadata, long features) {
+    /** Creates the sessions of a rank. */
+    public record Factory(Journal journal, AuditLog audit, FairScheduler scheduler, CephxKeyUsageTable accounts) {
+        /**
+         * Creates a session in the state RECONNECTING.
+         *
+         * @param metadata the client's metadata, with the name of its cephx key as {@link MdsSession#ENTITY}
+         */
+        public MdsSession create(long id, EntityAddr address, Map<String, String> metadata, long features) {
+            return new MdsSession(this, id, address, metadata, features);
+        }
+    }
+
+    private MdsSession(Factory factory, long id, EntityAddr address, Map<String, String> metadata, long features) {
         this.features = features;
-        journal = fs.journal();
-        audit = fs.cluster().audit();
-        scheduler = fs.scheduler();
+        journal = factory.journal;
+        audit = factory.audit;
+        scheduler = factory.scheduler;
         this.id = id;
         this.address = address;
         this.metadata = new TreeMap<>(metadata);
         metadataBytes = MessageMemoryEstimator.of(metadata);
-        account = fs.accounts().of(metadata.getOrDefault(ENTITY, ""));
+        account = factory.accounts.of(metadata.getOrDefault(ENTITY, ""));
         account.sessions.add(this);
     }
 
@@ -504,10 +511,10 @@ public final class MdsSession implements Journal.Journalable {
         numbers.encode(out);
     }
 
-    public static MdsSession decode(RankContext fs, Bytes key, Bytes record) {
+    public static MdsSession decode(Factory factory, Bytes key, Bytes record) {
         return new Decoder(record).struct(4, (in, version) -> {
-            var session = new MdsSession(
-                    fs, OmapTable.number(key), in.get(EntityAddr.CODEC), in.map(Decoder::string, Decoder::string), 0);
+            var session = factory.create(
+                    OmapTable.number(key), in.get(EntityAddr.CODEC), in.map(Decoder::string, Decoder::string), 0);
             session.completedRequests.putAll(in.map(Decoder::u64, Decoder::u64));
             session.completedFlushes.addAll(in.list(Decoder::u64));
             session.hasExpired = in.bool();

@@ -4,8 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.invariant.Invariant;
+import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileSizeAndTruncation;
+import io.spirula.common.message.cephfs.FileTimes;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.mds.store.InodeNumberTables;
 import io.spirula.mds.store.Journal;
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class NamespaceMutator {
     private static final int PRUNE_BATCH = 4096;
     private static final int RECORD_BYTES = 256;
+
+    private static final int ROOT_MODE = ModeAndOwner.DIRECTORY | 0x1ed;
 
     private final Journal journal;
     private final InodeCache cache;
@@ -67,6 +72,13 @@ public final class NamespaceMutator {
     /** Returns the recounts that a scrub has begun, by directory. The scrub adds and removes them. */
     public Map<Long, StatisticsRecount> recounts() {
         return recounts;
+    }
+
+    /** Creates an empty root directory. */
+    public Inode createRoot(FileLayout layout, Instant now) {
+        var root = new InodeAttributes(new ModeAndOwner(ROOT_MODE, 0, 0), FileTimes.at(now));
+        root.setLayout(layout);
+        return create(FilePath.ROOT_INO, root, null);
     }
 
     /** Creates an inode, which has to be linked unless it is the root. */

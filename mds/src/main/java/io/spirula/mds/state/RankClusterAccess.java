@@ -1,8 +1,12 @@
 package io.spirula.mds.state;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
+import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.monclient.AuditLog;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
@@ -34,4 +38,17 @@ public interface RankClusterAccess {
     ClusterLog log();
 
     AuditLog audit();
+
+    /** Returns the limit for the log lines that clients or damaged records can cause without end. */
+    LogRateLimiter logLimit();
+
+    default boolean isFull(long poolId) {
+        PgPool pool = osdMap().pool(poolId);
+        return pool != null && pool.has(PoolFlag.FULL);
+    }
+
+    /** Returns the layout of files for which no directory has another one. */
+    default FileLayout defaultLayout() {
+        return FileLayout.defaultIn(mdsMap().dataPools().getFirst());
+    }
 }

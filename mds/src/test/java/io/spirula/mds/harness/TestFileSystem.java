@@ -13,6 +13,7 @@ import io.spirula.common.command.Json;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
@@ -39,7 +40,6 @@ import io.spirula.mds.state.ClientPermissions;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.RankClusterAccess;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.MetadataPoolIo;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,19 +105,18 @@ public final class TestFileSystem {
 
     /** One process of an MDS, with the monitors' services for it. */
     public final class Daemon implements RankClusterAccess, Rank.BeaconControl, MetadataPoolIo.FailureHandler {
-        public final RankContext state;
         public final Rank rank;
         private final ManualReactor.Scope scope = reactor.newScope();
         private final AuditLog audit = new AuditLog(reactor, auditLog::add);
+        private final LogRateLimiter logLimit = new LogRateLimiter(reactor);
         private final CommandTable commands = new CommandTable();
         private MdsState wanted = MdsState.STANDBY;
 
         /** Starts a daemon that holds no rank yet. */
         @SuppressWarnings("NullAway") // The rank keeps this object, but does not call it before the constructor ends.
         private Daemon() {
-            state = RankContext.of(
-                    settings, scope, this, new MetadataPoolIo(pools.connect(scope), METADATA_POOL, 0, this));
-            rank = new Rank(state, this, List.of(), new PerfRegistry());
+            var pool = new MetadataPoolIo(pools.connect(scope), METADATA_POOL, 0, this);
+            rank = new Rank(settings, scope, this, pool, this, List.of(), new PerfRegistry());
             new RankCommands(commands, () -> rank).register();
             tick();
         }
@@ -207,6 +206,11 @@ public final class TestFileSystem {
         @Override
         public ClusterLog log() {
             return (level, text) -> clusterLog.add(text);
+        }
+
+        @Override
+        public LogRateLimiter logLimit() {
+            return logLimit;
         }
 
         @Override

@@ -74,7 +74,7 @@ class JournalRecoveryTest {
         fs.writeFile("young", 1);
         long sparse = fs.writeFile("sparse", 2);
         fs.pools.remove(DATA_POOL, FileLayout.objectName(sparse, 0));
-        fs.daemon().state.journal().flush(() -> {});
+        fs.daemon().rank.storage().journal().flush(() -> {});
         fs.pass(1);
         unlink("deleted");
         unlink("young");
@@ -144,7 +144,7 @@ class JournalRecoveryTest {
 
     /** Loses the journal during a checkpoint that has written all objects but some. */
     private void loseJournalAnd(String unwritten) {
-        fs.daemon().state.journal().flush(() -> {});
+        fs.daemon().rank.storage().journal().flush(() -> {});
         fs.pass(1);
         fs.pools.remove(METADATA_POOL, segment() + "|" + unwritten);
     }
@@ -356,7 +356,7 @@ class JournalRecoveryTest {
     void changedInodesWaitInTheJournalUntilTheirUnwritableObjectIsRemoved() {
         String object = Inode.tableOf(fs.writeFile("f", 1)).objectName();
         fs.pools.rot(METADATA_POOL, object);
-        fs.daemon().state.journal().flush(() -> {});
+        fs.daemon().rank.storage().journal().flush(() -> {});
         fs.pass(10);
         assertThat(health()).contains("slow metadata IOs", object);
         target(fs.mkdir(client, "d"));
@@ -382,9 +382,10 @@ class JournalRecoveryTest {
 
         assertThat(health()).isEmpty();
         assertThat(fs.daemon()
-                        .state
+                        .rank
+                        .storage()
                         .journal()
-                        .isDurable(fs.daemon().state.journal().newestBatch()))
+                        .isDurable(fs.daemon().rank.storage().journal().newestBatch()))
                 .isTrue();
     }
 

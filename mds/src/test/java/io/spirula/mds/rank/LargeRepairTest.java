@@ -53,7 +53,7 @@ class LargeRepairTest {
         String summary = fs.tell("data scan").output().utf8();
 
         assertThat(summary).containsPattern("\"data_passes\": ?[2-9]").containsPattern("\"names_removed\": ?0");
-        assertThat(fs.daemon().state.damage().all()).isEmpty();
+        assertThat(fs.daemon().rank.tree().damage().all()).isEmpty();
         assertThat(fs.stat("").tree().bytes()).isEqualTo(10L * FILES);
         files.forEach((path, ino) -> {
             assertThat(fs.stat(path).ino()).isEqualTo(ino);

@@ -20,8 +20,8 @@ import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.Directory;
 import io.spirula.mds.state.ExportPin;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.OmapTable;
 import java.time.Instant;
 import java.util.List;
@@ -86,7 +86,7 @@ class RepairTest {
         assertThat(fs.stat("second").links()).isEqualTo(1);
         assertThat(fs.stat("d/f").ino()).isEqualTo(successor);
         assertThat(fs.stat("").tree().bytes()).isEqualTo((4 << 20) + 40);
-        assertThat(fs.daemon().state.damage().all()).isEmpty();
+        assertThat(fs.daemon().rank.tree().damage().all()).isEmpty();
     }
 
     @Test
@@ -130,17 +130,17 @@ class RepairTest {
 
         assertThat(fs.stat("lost+found/" + Long.toHexString(inner) + "/g").ino())
                 .isEqualTo(below);
-        assertThat(fs.daemon().state.damage().all()).isEmpty();
+        assertThat(fs.daemon().rank.tree().damage().all()).isEmpty();
     }
 
     @Test
     void bothInodesThatClaimOneNameInAVanishedDirectoryAreKept() {
         rollBackEntries("f");
         fs.writeFile("d/f", 1);
-        RankContext state = fs.daemon().state;
-        Inode root = requireNonNull(state.cache().cached(FilePath.ROOT_INO));
-        state.namespace().setEntry(root.directory(), Directory.keyOf(Bytes.of("d")), 0);
-        state.namespace().update(root, null, now -> now.addSubdirectories(-1));
+        FileTree tree = fs.daemon().rank.tree();
+        Inode root = requireNonNull(tree.cache().cached(FilePath.ROOT_INO));
+        tree.namespace().setEntry(root.directory(), Directory.keyOf(Bytes.of("d")), 0);
+        tree.namespace().update(root, null, now -> now.addSubdirectories(-1));
         forget();
         inodes().remove(OmapTable.key(directory));
         fs.pools.remove(METADATA_POOL, Directory.tableOf(directory).objectName());
@@ -153,11 +153,11 @@ class RepairTest {
 
     /** Removes entries of the directory together with their counts, as older copies of its objects would. */
     private void rollBackEntries(String... names) {
-        RankContext state = fs.daemon().state;
-        Inode parent = requireNonNull(state.cache().cached(directory));
+        FileTree tree = fs.daemon().rank.tree();
+        Inode parent = requireNonNull(tree.cache().cached(directory));
         for (String name : names) {
-            state.namespace().setEntry(parent.directory(), Directory.keyOf(Bytes.of(name)), 0);
-            state.namespace().update(parent, null, now -> now.addFiles(-1));
+            tree.namespace().setEntry(parent.directory(), Directory.keyOf(Bytes.of(name)), 0);
+            tree.namespace().update(parent, null, now -> now.addFiles(-1));
         }
         forget();
     }
@@ -189,21 +189,21 @@ class RepairTest {
     @ParameterizedTest
     @ValueSource(strings = {"layout", "pin", "links"})
     void aRecordWithAnImpossibleValueIsDamageAndDoesNotStopTheDaemon(String field) {
-        RankContext state = fs.daemon().state;
-        Inode root = requireNonNull(state.cache().cached(FilePath.ROOT_INO));
-        Inode inode = requireNonNull(state.cache().cached(field.equals("layout") ? file : directory));
+        FileTree tree = fs.daemon().rank.tree();
+        Inode root = requireNonNull(tree.cache().cached(FilePath.ROOT_INO));
+        Inode inode = requireNonNull(tree.cache().cached(field.equals("layout") ? file : directory));
         fs.tell("flush journal");
         switch (field) {
-            case "layout" -> state.namespace().update(inode, null, now -> now.setLayout(FileLayout.NONE));
+            case "layout" -> tree.namespace().update(inode, null, now -> now.setLayout(FileLayout.NONE));
             case "pin" ->
-                state.namespace()
+                tree.namespace()
                         .update(inode, null, now -> now.setPolicies(new TreeMap<>(Map.of(ExportPin.FIXED, "x"))));
-            default -> state.namespace().link(root, Bytes.of("second"), inode, Instant.EPOCH, null);
+            default -> tree.namespace().link(root, Bytes.of("second"), inode, Instant.EPOCH, null);
         }
         forget();
         assertThat(fs.call(fs.admin, MdsOp.OPEN, TestFileSystem.WRITE, "d/f").result())
                 .isEqualTo(-Errno.EIO);
-        assertThat(state.damage().all()).containsKey(inode.ino);
+        assertThat(tree.damage().all()).containsKey(inode.ino);
     }
 
     /** Leaves the metadata in the tables alone. */

@@ -10,8 +10,8 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.mds.harness.TestFileSystem;
+import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.RankContext;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that a scrub finds wrong statistics, and only those. */
 class ScrubStatisticsTest {
     private final TestFileSystem fs = new TestFileSystem();
-    private final RankContext state = fs.daemon().state;
+    private final FileTree tree = fs.daemon().rank.tree();
     private final Inode directory =
-            requireNonNull(state.cache().cached(target(fs.mkdir(fs.admin, "d")).ino()));
+            requireNonNull(tree.cache().cached(target(fs.mkdir(fs.admin, "d")).ino()));
 
     ScrubStatisticsTest() {
         fs.writeFile("d/f", 1);
@@ -38,7 +38,7 @@ class ScrubStatisticsTest {
     void wrongStatisticsAreReportedUntilTheirRepair(String field) {
         RecursiveStats right = fs.stat("").tree();
         assertThat(summary(scrub("recursive"))).contains("\"statistics_wrong\":0");
-        state.namespace().update(directory, null, now -> {
+        tree.namespace().update(directory, null, now -> {
             now.setTree(now.tree()
                     .plus(new RecursiveStats(
                             field.equals("rbytes") ? 7 : 0,
@@ -51,7 +51,7 @@ class ScrubStatisticsTest {
         });
 
         assertThat(summary(scrub("recursive"))).contains("\"statistics_wrong\":1", "\"damage_left\":1");
-        assertThat(state.damage().all()).containsOnlyKeys(directory.ino);
+        assertThat(tree.damage().all()).containsOnlyKeys(directory.ino);
         assertThat(summary(scrub("recursive", "repair"))).contains("\"statistics_wrong\":1", "\"damage_left\":0");
         assertThat(directory.attributes().subdirectories()).isOne();
         fs.restart();
@@ -65,7 +65,7 @@ class ScrubStatisticsTest {
             target(fs.make(fs.admin, MdsOp.MKNOD, "d/" + i, "666"));
         }
         fs.tell("flush journal");
-        state.namespace()
+        tree.namespace()
                 .update(
                         directory,
                         null,
@@ -84,7 +84,7 @@ class ScrubStatisticsTest {
 
         assertThat(rounds).isGreaterThan(3);
         assertThat(summary(scrub)).contains("\"statistics_wrong\":1");
-        assertThat(state.damage().all()).containsOnlyKeys(directory.ino);
+        assertThat(tree.damage().all()).containsOnlyKeys(directory.ino);
     }
 
     private CompletableFuture<CommandHandlerResult> scrub(String... options) {

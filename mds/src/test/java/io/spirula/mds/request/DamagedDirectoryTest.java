@@ -93,7 +93,7 @@ class DamagedDirectoryTest {
         dentries(emptied).clear();
 
         assertThat(list("/s/e")).containsExactly(ERROR);
-        assertThat(fs.daemon().state.damage().all()).containsKey(emptied);
+        assertThat(fs.daemon().rank.tree().damage().all()).containsKey(emptied);
     }
 
     @ParameterizedTest
@@ -113,7 +113,7 @@ class DamagedDirectoryTest {
         }
         assertThat(fs.call(fs.admin, MdsOp.OPEN, TestFileSystem.WRITE, "e/f").result())
                 .isEqualTo(-Errno.EIO);
-        assertThat(fs.daemon().state.damage().all()).containsKey(outdated);
+        assertThat(fs.daemon().rank.tree().damage().all()).containsKey(outdated);
         repair();
         assertThat(fs.stat("e/f").ino()).isEqualTo(newer);
     }
@@ -148,7 +148,7 @@ class DamagedDirectoryTest {
         assertThat(lookUp("/older/d/" + NAMES.getFirst())).isEqualTo(-Errno.EIO);
         assertThat(lookUp("/newer/d/" + NAMES.getFirst())).isEqualTo(-Errno.ENOENT);
         assertThat(diff("/newer/d", "/older")).isEqualTo(-Errno.EIO);
-        assertThat(fs.daemon().state.damage().summary()).isEqualTo("snapshot older of 0x1 lacks entries of /d");
+        assertThat(fs.daemon().rank.tree().damage().summary()).isEqualTo("snapshot older of 0x1 lacks entries of /d");
     }
 
     @ParameterizedTest

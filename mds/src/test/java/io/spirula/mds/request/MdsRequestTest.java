@@ -2,19 +2,22 @@ package io.spirula.mds.request;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.harness.TestFileSystem;
 import io.spirula.mds.state.ErrnoException;
-import io.spirula.mds.state.RankContext;
+import io.spirula.mds.state.FairScheduler;
+import io.spirula.mds.state.FileTree;
+import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.RetryException;
+import io.spirula.mds.store.RankStorage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that a handler which changes something before its last wait stops the daemon. */
 class MdsRequestTest {
     private final TestFileSystem fs = new TestFileSystem();
-    private final RankContext state = fs.daemon().state;
+    private final FileTree tree = fs.daemon().rank.tree();
     private final MdsRequest request = newRequest();
 
     @Test
@@ -41,7 +44,7 @@ class MdsRequestTest {
     @Test
     void aWaitAfterAChangeIsABug() {
         assertThatThrownBy(() -> request.attempt(r -> {
-                    state.namespace().update(r.base(), null, now -> now.changed(r.time()));
+                    tree.namespace().update(r.base(), null, now -> now.changed(r.time()));
                     throw new RetryException();
                 }))
                 .hasMessageContaining("changes nothing before its last wait");
@@ -64,14 +67,16 @@ class MdsRequestTest {
 
     private MdsRequest newRequest() {
         fs.stat("");
-        CoherenceServices coherence = CoherenceServices.of(state, Map.of(), (session, inode) -> {});
-        var server = new RequestServer(
-                state,
-                coherence,
-                new FsChangeHookInvoker(state, new FsEventLog(state), List.of()),
-                List.of(),
-                rank -> false,
-                new PerfCounters("mds"));
+        var cluster = fs.daemon();
+        RankStorage storage = cluster.rank.storage();
+        MdsSettings settings = MdsSettings.of(Config.defaults(), 1 << 30);
+        FairScheduler scheduler = new FairScheduler(fs.reactor, 1 << 20, () -> false);
+        var coherence = CoherenceServices.of(
+                tree, storage, cluster, fs.reactor, settings.limits(), scheduler, Map.of(), (session, inode) -> {});
+        var events = new FsEventLog(storage.journal(), storage.tables(), cluster.log(), cluster.logLimit());
+        var hooks = new FsChangeHookInvoker(tree.subtrees(), storage.journal(), fs.reactor, events, List.of());
+        var server =
+                new RequestServer(tree, storage, cluster, fs.reactor, settings, scheduler, coherence, hooks, List.of());
         var message = ClientRequest.of(
                 1,
                 MdsOp.SETATTR,
@@ -81,6 +86,6 @@ class MdsRequestTest {
                 FilePath.NONE,
                 Instant.EPOCH,
                 Bytes.EMPTY);
-        return new MdsRequest(server, fs.session("client.admin"), message, () -> {});
+        return server.newRequest(fs.session("client.admin"), message, () -> {});
     }
 }

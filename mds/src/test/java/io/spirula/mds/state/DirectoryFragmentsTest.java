@@ -105,7 +105,7 @@ class DirectoryFragmentsTest {
         fs.pools.resume();
 
         assertThat(page(listing).entries().getFirst().name().utf8()).isEqualTo(NAMES.get(1));
-        assertThat(fs.daemon().state.damage().all()).isEmpty();
+        assertThat(fs.daemon().rank.tree().damage().all()).isEmpty();
     }
 
     @Test
@@ -114,7 +114,7 @@ class DirectoryFragmentsTest {
         fs.pools.remove(METADATA_POOL, Directory.tableOf(directory).objectName());
 
         assertThat(call(MdsOp.MKDIR, MAKE, "d/" + NAMES.getFirst()).result()).isEqualTo(-Errno.EROFS);
-        assertThat(fs.daemon().state.damage().all()).containsKey(directory);
+        assertThat(fs.daemon().rank.tree().damage().all()).containsKey(directory);
         repair();
         assertIntact();
     }
@@ -133,7 +133,7 @@ class DirectoryFragmentsTest {
         }
 
         assertThat(call(MdsOp.LOOKUP, GETATTR, "d/" + name).result()).isEqualTo(-Errno.EIO);
-        assertThat(fs.daemon().state.damage().all()).containsKey(directory);
+        assertThat(fs.daemon().rank.tree().damage().all()).containsKey(directory);
     }
 
     @Test
@@ -202,8 +202,8 @@ class DirectoryFragmentsTest {
         forget();
         objects().forEach(name -> fs.pools.remove(METADATA_POOL, name));
         fs.stat("d");
-        Directory damaged =
-                requireNonNull(fs.daemon().state.cache().cached(directory)).directory();
+        Directory damaged = requireNonNull(fs.daemon().rank.tree().cache().cached(directory))
+                .directory();
         var repair = fs.startTell(scrub());
         fs.reactor.runUntil(() -> damaged.nameCount() == 0);
         fs.reactor.runUntil(() -> damaged.nameCount() > 1000);
@@ -220,7 +220,7 @@ class DirectoryFragmentsTest {
         assertThat(list("d")).isEqualTo(NAMES);
         assertThat(fs.stat("").tree().directories()).isEqualTo(NAMES.size() + 2);
         target(call(MdsOp.MKDIR, MAKE, "d/new"));
-        assertThat(fs.daemon().state.damage().all()).isEmpty();
+        assertThat(fs.daemon().rank.tree().damage().all()).isEmpty();
     }
 
     private static Json scrub() {
@@ -276,7 +276,7 @@ class DirectoryFragmentsTest {
     }
 
     private DirectoryCache cache() {
-        return fs.daemon().state.cache().directories();
+        return fs.daemon().rank.tree().cache().directories();
     }
 
     private List<String> objects() {

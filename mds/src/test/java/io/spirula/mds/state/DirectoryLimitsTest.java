@@ -66,7 +66,7 @@ class DirectoryLimitsTest {
         }
         fs.pass(2);
 
-        assertThat(fs.daemon().state.cache().directories().sizeBytes()).isLessThanOrEqualTo(1 << 17);
+        assertThat(fs.daemon().rank.tree().cache().directories().sizeBytes()).isLessThanOrEqualTo(1 << 17);
         tenant.trimCache();
         target(fs.call(tenant, MdsOp.LOOKUP, TestFileSystem.GETATTR, FilePath.of(deepest, "n".repeat(250) + 7)));
     }

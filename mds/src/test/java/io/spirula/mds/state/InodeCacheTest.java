@@ -57,7 +57,7 @@ class InodeCacheTest {
         fs.pass(1);
         fs.restart();
 
-        MetadataFetcher reads = fs.daemon().state.reads();
+        MetadataFetcher reads = fs.daemon().rank.tree().cache().reads();
         assertThat(reads.bound(ino + 1024L * MetadataFetcher.BOUNDS))
                 .isEqualTo(reads.bound(ino))
                 .isGreaterThan(61_000);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the state refuses the changes that only a bug can make. */
 class InvariantsTest {
     private final TestFileSystem fs = new TestFileSystem();
-    private final NamespaceMutator namespace = fs.daemon().state.namespace();
+    private final NamespaceMutator namespace = fs.daemon().rank.tree().namespace();
     private final Inode directory =
             cached(TestFileSystem.target(fs.mkdir(fs.admin, "d")).ino());
     private final Inode file = cached(fs.writeFile("d/f", 1));
@@ -75,7 +75,7 @@ class InvariantsTest {
     }
 
     private Inode cached(long ino) {
-        return requireNonNull(fs.daemon().state.cache().cached(ino));
+        return requireNonNull(fs.daemon().rank.tree().cache().cached(ino));
     }
 
     private static void assertBreaks(String rule, Runnable change) {

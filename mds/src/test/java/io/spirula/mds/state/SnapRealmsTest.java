@@ -50,7 +50,7 @@ class SnapRealmsTest {
         fs.pass(1);
         assertThat(fs.pools.snapshotsOfDeleted(DATA_POOL, FileLayout.objectName(file, 1)))
                 .isEmpty();
-        assertThat(requireNonNull(fs.daemon().state.cache().cached(file)).isInSnapshots())
+        assertThat(requireNonNull(fs.daemon().rank.tree().cache().cached(file)).isInSnapshots())
                 .isFalse();
     }
 
@@ -286,7 +286,7 @@ class SnapRealmsTest {
 
     private String pathOf(long snapshotOfAnn) {
         return "ann//"
-                + requireNonNull(fs.daemon().state.snapshots().get(snapshotOfAnn))
+                + requireNonNull(fs.daemon().rank.tree().snapshots().get(snapshotOfAnn))
                         .name()
                         .utf8();
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.mds.harness.TestFileSystem;
-import io.spirula.mds.state.RankContext;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,16 +17,16 @@ class InodeNumberTablesTest {
             LongStream.range(0, 1600).mapToObj(i -> (1L << 40) + 1024 * i).toList();
 
     private final TestFileSystem fs = new TestFileSystem();
-    private final RankContext state = fs.daemon().state;
+    private final RankStorage storage = fs.daemon().rank.storage();
     private final Set<Long> visited = new TreeSet<>();
 
     @Test
     void retainedInodesAreFoundInTheTablesAndInTheJournal() {
-        NUMBERS.subList(0, 1000).forEach(ino -> InodeNumberTables.retain(state.journal(), ino));
+        NUMBERS.subList(0, 1000).forEach(ino -> InodeNumberTables.retain(storage.journal(), ino));
         fs.tell("flush journal");
-        NUMBERS.subList(1000, 1600).forEach(ino -> InodeNumberTables.retain(state.journal(), ino));
+        NUMBERS.subList(1000, 1600).forEach(ino -> InodeNumberTables.retain(storage.journal(), ino));
 
-        InodeNumberTables.visitRetained(state.tables(), this::visit, () -> {});
+        InodeNumberTables.visitRetained(storage.tables(), this::visit, () -> {});
 
         assertSpread("retained.");
     }
@@ -36,10 +35,10 @@ class InodeNumberTablesTest {
     void thePurgeQueueIsFoundInAllItsTables() {
         fs.pass(1);
         NUMBERS.forEach(
-                ino -> state.journal().put(InodeNumberTables.purgeQueueOf(ino), OmapTable.key(ino), Bytes.EMPTY));
+                ino -> storage.journal().put(InodeNumberTables.purgeQueueOf(ino), OmapTable.key(ino), Bytes.EMPTY));
         fs.tell("flush journal");
 
-        InodeNumberTables.visitPurgeQueue(state.tables(), this::visit, () -> {});
+        InodeNumberTables.visitPurgeQueue(storage.tables(), this::visit, () -> {});
 
         assertSpread("purge_queue.");
     }
