@@ -5,7 +5,8 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
@@ -25,11 +26,13 @@ import org.slf4j.LoggerFactory;
 final class DamagedReplicaObjects {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicaObjects.class);
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
     private final TreeSet<ObjectId> damaged = new TreeSet<>();
 
-    DamagedReplicaObjects(PgContext pg) {
+    DamagedReplicaObjects(PgMembership pg, PgStorage storage) {
         this.pg = pg;
+        this.storage = storage;
     }
 
     void reset() {
@@ -98,7 +101,7 @@ final class DamagedReplicaObjects {
 
     private EVersion storedVersion(ObjectId object) {
         ObjectInfo.VersionAndSize info =
-                ObjectInfo.VersionAndSize.read(pg.readableAttribute(object, ObjectInfo.ATTRIBUTE));
+                ObjectInfo.VersionAndSize.read(storage.readableAttribute(object, ObjectInfo.ATTRIBUTE));
         return info == null ? EVersion.ZERO : info.version();
     }
 
@@ -118,7 +121,7 @@ final class DamagedReplicaObjects {
                 }
             }
         }
-        ObjectId bad = pg.store().unchangeable(pg.collection(), changes);
+        ObjectId bad = storage.store().unchangeable(storage.collection(), changes);
         if (bad != null) {
             LOG.error("{}: cannot write to {}, because its onode is damaged", pg, bad);
             damaged.add(bad);

@@ -13,10 +13,14 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.pglog.PgFastInfo;
+import io.spirula.osd.queue.HedgedReadPolicy;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -60,7 +64,10 @@ public final class ErasureBackend implements PgBackend {
     /** The idle time after the last write at which the primary tells all shards to trim their rollback information. */
     private static final Duration SETTLES_AFTER = Duration.ofSeconds(1);
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
     private final ObjectStore store;
     private final CollectionId collection;
     private final StripeLayout layout;
@@ -73,15 +80,26 @@ public final class ErasureBackend implements PgBackend {
 
     private boolean settling;
 
-    ErasureBackend(PgContext pg, InFlightWriteQueue queue, ReplicaWriteApplier applied, StripeLayout layout) {
+    ErasureBackend(
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            HedgedReadPolicy hedging,
+            InFlightWriteQueue queue,
+            ReplicaWriteApplier applied,
+            StripeLayout layout) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
         this.queue = queue;
-        store = pg.store();
+        store = storage.store();
         this.layout = layout;
-        collection = pg.collection();
+        collection = storage.collection();
         this.applied = applied;
         skippedEntries = new PartialWriteLogQueue(pg, queue, layout);
-        reads = new ShardReader(pg, layout, skippedEntries);
+        reads = new ShardReader(pg, storage, tasks, listener, hedging, layout, skippedEntries);
     }
 
     @Override
@@ -175,7 +193,8 @@ public final class ErasureBackend implements PgBackend {
 
         /** Returns the version and the size of an object, or an empty result if this OSD's onode of it is damaged. */
         private Optional<ObjectInfo.VersionAndSize> infoOf(ObjectId id) {
-            return Optional.ofNullable(ObjectInfo.VersionAndSize.read(pg.readableAttribute(id, ObjectInfo.ATTRIBUTE)));
+            return Optional.ofNullable(
+                    ObjectInfo.VersionAndSize.read(storage.readableAttribute(id, ObjectInfo.ATTRIBUTE)));
         }
 
         /**
@@ -187,7 +206,7 @@ public final class ErasureBackend implements PgBackend {
                 LOG.debug("a write of {} needs an onode that is damaged on the primary", object);
                 Set<ObjectId> objects = new TreeSet<>(List.of(object));
                 changes.forEach(change -> objects.add(change.object()));
-                objects.forEach(damaged -> pg.reportDamagedCopy(pg.self(), damaged));
+                objects.forEach(damaged -> listener.reportDamagedCopy(pg.self(), damaged));
                 fail();
             }
         }
@@ -242,7 +261,7 @@ public final class ErasureBackend implements PgBackend {
         }
         settling = true;
         EVersion last = queue.lastDurable();
-        pg.later(SETTLES_AFTER, () -> {
+        tasks.later(SETTLES_AFTER, () -> {
             settling = false;
             if (!queue.isEmpty() || !queue.lastDurable().equals(last)) {
                 settleLater();
@@ -258,7 +277,7 @@ public final class ErasureBackend implements PgBackend {
 
     @Override
     public void settled(EVersion durable) {
-        pg.submit(transaction -> pg.members().settled(durable, transaction));
+        storage.submit(transaction -> pg.members().settled(durable, transaction));
     }
 
     /**
@@ -307,7 +326,7 @@ public final class ErasureBackend implements PgBackend {
                 continue;
             }
             PgWrite theirs = write.with(ofShard(write.changes(), data.object, data.shards, other.shard()))
-                    .forMember(pg, other)
+                    .forMember(pg.members(), other)
                     .after(skippedEntries.take(other));
             pg.send(other, queue.message(tid, new WriteRecord(theirs), trimTo, other, queue.lastDurable()));
         }
@@ -336,11 +355,11 @@ public final class ErasureBackend implements PgBackend {
             return;
         }
         List<PgLogEntry> entries = skipped.stream().map(EncodedLogEntry::entry).toList();
-        applied.order().lookUp(() -> PartialWriteCatchUp.readInfos(pg, entries, List.of()), infos -> {
+        applied.order().lookUp(() -> PartialWriteCatchUp.readInfos(storage, entries, List.of()), infos -> {
             infos.keySet().removeIf(pg.members()::isMissing);
             Transaction transaction = new Transaction();
             pg.log().rollbacks().trim(message.minLastCompleteOndisk(), transaction);
-            Map<ObjectId, PgLogEntry> damaged = PartialWriteCatchUp.apply(pg, entries, infos, transaction);
+            Map<ObjectId, PgLogEntry> damaged = PartialWriteCatchUp.apply(pg, storage, entries, infos, transaction);
             applied.submitSkipped(message, epoch, skipped, damaged.values(), transaction);
             if (skipped.size() < all.records().size()) {
                 replicate(message, epoch, all.from(skipped.size()));

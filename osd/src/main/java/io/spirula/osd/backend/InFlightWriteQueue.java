@@ -6,7 +6,9 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayDeque;
@@ -52,15 +54,19 @@ final class InFlightWriteQueue {
         }
     }
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgListener listener;
     private final ArrayDeque<Write> queue = new ArrayDeque<>();
     private ReplicaCommitProgress members = ReplicaCommitProgress.NONE;
     private EVersion lastDurable = EVersion.ZERO;
     private EVersion localOndisk = EVersion.ZERO;
     private long lastTid;
 
-    InFlightWriteQueue(PgContext pg) {
+    InFlightWriteQueue(PgMembership pg, PgStorage storage, PgListener listener) {
         this.pg = pg;
+        this.storage = storage;
+        this.listener = listener;
     }
 
     /**
@@ -151,9 +157,10 @@ final class InFlightWriteQueue {
 
     /** Submits this OSD's part of a write: its changes in {@code transaction}, and its log entries. */
     void submitLocally(long tid, WriteRecord write, EVersion trimTo, Transaction transaction) {
-        pg.members().appendAsPrimary(write.entries(), trimTo, pg.statistics().now(), transaction);
+        pg.members()
+                .appendAsPrimary(write.entries(), trimTo, storage.statistics().now(), transaction);
         EVersion complete = pg.members().info().lastComplete();
-        pg.store().submit(transaction.journal(write.encoded()), () -> committedLocally(tid, complete));
+        storage.store().submit(transaction.journal(write.encoded()), () -> committedLocally(tid, complete));
     }
 
     /** Notes that a write is durable on this OSD. */
@@ -183,13 +190,13 @@ final class InFlightWriteQueue {
         if (reply.result() == ReplicaWriteApplier.NOT_CAUGHT_UP) {
             pg.log().after(complete).stream()
                     .filter(entry -> entry.version().version() == reply.tid())
-                    .forEach(entry -> pg.reportDamagedCopy(reply.from(), entry.object()));
+                    .forEach(entry -> listener.reportDamagedCopy(reply.from(), entry.object()));
             return;
         }
         for (Write w : queue) {
             if (w.tid == reply.tid()) {
                 if (reply.result() < 0) {
-                    w.objects.forEach(object -> pg.reportDamagedCopy(reply.from(), object));
+                    w.objects.forEach(object -> listener.reportDamagedCopy(reply.from(), object));
                 }
                 w.awaited.clear(index);
                 complete();

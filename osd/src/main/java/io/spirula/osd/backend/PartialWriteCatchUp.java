@@ -4,7 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.pglog.EcRollbackRecords;
 import io.spirula.osd.store.ObjectChange;
@@ -27,15 +28,16 @@ public final class PartialWriteCatchUp {
      *
      * @param pending changes that are not submitted yet, and may undo writes to the objects
      */
-    public static Map<ObjectId, Bytes> readInfos(PgContext pg, List<PgLogEntry> entries, List<ObjectChange> pending) {
+    public static Map<ObjectId, Bytes> readInfos(
+            PgStorage storage, List<PgLogEntry> entries, List<ObjectChange> pending) {
         Map<ObjectId, Bytes> infos = new TreeMap<>();
         for (PgLogEntry entry : entries) {
-            infos.computeIfAbsent(entry.object(), object -> info(pg, object, pending));
+            infos.computeIfAbsent(entry.object(), object -> info(storage, object, pending));
         }
         return infos;
     }
 
-    private static @Nullable Bytes info(PgContext pg, ObjectId object, List<ObjectChange> pending) {
+    private static @Nullable Bytes info(PgStorage storage, ObjectId object, List<ObjectChange> pending) {
         ObjectId stored = object;
         for (ObjectChange change : pending.reversed()) {
             if (!change.changed().equals(stored)) {
@@ -50,7 +52,7 @@ public final class PartialWriteCatchUp {
                 stored = change.object();
             }
         }
-        return pg.readableAttribute(stored, ObjectInfo.ATTRIBUTE);
+        return storage.readableAttribute(stored, ObjectInfo.ATTRIBUTE);
     }
 
     /**
@@ -64,7 +66,11 @@ public final class PartialWriteCatchUp {
      * @return the objects that were left unchanged, each with its newest log entry
      */
     public static SortedMap<ObjectId, PgLogEntry> apply(
-            PgContext pg, List<PgLogEntry> entries, Map<ObjectId, Bytes> infos, Transaction transaction) {
+            PgMembership pg,
+            PgStorage storage,
+            List<PgLogEntry> entries,
+            Map<ObjectId, Bytes> infos,
+            Transaction transaction) {
         EcRollbackRecords rollbacks = pg.log().rollbacks();
         Map<ObjectId, Bytes> newest = new TreeMap<>(infos);
         SortedMap<ObjectId, PgLogEntry> damaged = new TreeMap<>();
@@ -80,7 +86,7 @@ public final class PartialWriteCatchUp {
                 rollbacks.add(entry.version(), List.of(setInfo(entry.object(), before)));
             }
         }
-        newest.forEach((object, info) -> transaction.add(pg.collection(), setInfo(object, info)));
+        newest.forEach((object, info) -> transaction.add(storage.collection(), setInfo(object, info)));
         return damaged;
     }
 

@@ -7,7 +7,7 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.op.LogEntryWithChanges;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
 import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.store.ObjectChange;
@@ -30,12 +30,12 @@ final class PartialWriteLogQueue {
      */
     private static final int MAX_RECORDS = 32;
 
-    private final PgContext pg;
+    private final PgMembership pg;
     private final InFlightWriteQueue queue;
     private final StripeLayout layout;
     private final Map<PgShard, List<EncodedLogEntry>> records = new TreeMap<>();
 
-    PartialWriteLogQueue(PgContext pg, InFlightWriteQueue queue, StripeLayout layout) {
+    PartialWriteLogQueue(PgMembership pg, InFlightWriteQueue queue, StripeLayout layout) {
         this.pg = pg;
         this.queue = queue;
         this.layout = layout;

@@ -4,7 +4,7 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.LogEntryWithChanges;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.pglog.PgFastInfo;
@@ -131,10 +131,10 @@ public final class PgWrite {
      * Returns this write as one replica has to receive it: with all log entries, but without the changes to objects
      * that backfill or recovery will copy later. Adds those objects to the replica's missing set.
      */
-    PgWrite forMember(PgContext pg, PgShard member) {
+    PgWrite forMember(PgPeeringView members, PgShard member) {
         Set<ObjectId> later = new HashSet<>(0);
         for (ObjectId object : objects()) {
-            if (!pg.members().takesWritesTo(member, object)) {
+            if (!members.takesWritesTo(member, object)) {
                 later.add(object.withSnap(ObjectId.HEAD));
             }
         }
@@ -143,7 +143,7 @@ public final class PgWrite {
         }
         List<EncodedLogEntry> logged = new ArrayList<>(records);
         logged.removeIf(record -> !later.contains(record.entry().object().withSnap(ObjectId.HEAD)));
-        pg.members().markMissingOnPeer(member, logged);
+        members.markMissingOnPeer(member, logged);
         return with(changes.stream()
                 .filter(change -> !later.contains(change.object().withSnap(ObjectId.HEAD)))
                 .toList());

@@ -14,7 +14,11 @@ import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.peering.PgPeeringView;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -27,7 +31,10 @@ import java.util.stream.Collectors;
 public final class PgWriteReplicator {
     private record CommitWaiter(EVersion version, Runnable task) {}
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
     private final Runnable deleted;
     private final InFlightWriteQueue queue;
     private final PgBackend backend;
@@ -41,16 +48,20 @@ public final class PgWriteReplicator {
      *
      * @param deleted runs after an object was deleted, which may have removed the object from a replica's missing set
      */
-    public PgWriteReplicator(PgContext pg, Runnable deleted) {
+    public PgWriteReplicator(
+            PgMembership pg, PgStorage storage, PgTasks tasks, PgListener listener, OsdServices osd, Runnable deleted) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
         this.deleted = deleted;
-        damaged = new DamagedReplicaObjects(pg);
-        order = new ReplicaMessageSequencer(pg);
-        queue = new InFlightWriteQueue(pg);
-        ReplicaWriteApplier applied = new ReplicaWriteApplier(pg, order, damaged);
+        damaged = new DamagedReplicaObjects(pg, storage);
+        order = new ReplicaMessageSequencer(pg, storage.store());
+        queue = new InFlightWriteQueue(pg, storage, listener);
+        ReplicaWriteApplier applied = new ReplicaWriteApplier(pg, storage, tasks, osd, order, damaged);
         backend = pg.map().redundancy() instanceof StripeLayout layout
-                ? new ErasureBackend(pg, queue, applied, layout)
-                : new ReplicatedBackend(pg, queue, applied);
+                ? new ErasureBackend(pg, storage, tasks, listener, osd.hedging(), queue, applied, layout)
+                : new ReplicatedBackend(pg, storage, queue, applied);
     }
 
     /** Starts replication in an interval in which this OSD is the primary of an active PG. */
@@ -140,15 +151,15 @@ public final class PgWriteReplicator {
             userVersion = Math.max(userVersion, step.entry().userVersion());
             deletes |= step.entry().isDelete();
             if (!step.entry().isError()) {
-                pg.writing(step.entry().object());
+                listener.writing(step.entry().object());
             }
         }
-        backend.submit(steps, prepared, pg.statistics().fastInfo(userVersion), trimTo, () -> {
+        backend.submit(steps, prepared, storage.statistics().fastInfo(userVersion), trimTo, () -> {
             durable.run();
             wakeDurable();
         });
         if (deletes && members.hasAsyncRecoveryTargets()) {
-            pg.soon(deleted);
+            tasks.soon(deleted);
         }
     }
 
@@ -158,7 +169,7 @@ public final class PgWriteReplicator {
      */
     public OpExecution begin(ObjectContext context) {
         ClientRequestOrigin source = new ClientRequestOrigin(ReqId.NONE, EntityAddr.NONE, Instant.EPOCH);
-        return new OpExecution(pg.environment(), context, source, List.of());
+        return new OpExecution(storage.environment(), context, source, List.of());
     }
 
     /**

@@ -1,7 +1,8 @@
 package io.spirula.osd.backend;
 
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.store.ObjectStore;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -15,13 +16,15 @@ import org.slf4j.LoggerFactory;
 final class ReplicaMessageSequencer {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaMessageSequencer.class);
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final ObjectStore store;
     private ArrayDeque<Runnable> later = new ArrayDeque<>(0);
     private boolean waiting;
     private boolean handling;
 
-    ReplicaMessageSequencer(PgContext pg) {
+    ReplicaMessageSequencer(PgMembership pg, ObjectStore store) {
         this.pg = pg;
+        this.store = store;
     }
 
     /** Drops the waiting messages, because the interval in which they were sent has ended. */
@@ -44,7 +47,7 @@ final class ReplicaMessageSequencer {
      * result.
      */
     <T> void lookUp(Supplier<T> reads, Consumer<T> done) {
-        await(found -> pg.store().lookUp(reads, found), done);
+        await(found -> store.lookUp(reads, found), done);
     }
 
     /**

@@ -8,7 +8,10 @@ import io.spirula.common.message.pg.OsdRepOpReply;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -17,7 +20,13 @@ import java.util.Collection;
 import java.util.List;
 
 /** The replica's side of a write: decodes the primary's sub-op, commits it to the store and replies. */
-record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedReplicaObjects copies) {
+record ReplicaWriteApplier(
+        PgMembership pg,
+        PgStorage storage,
+        PgTasks tasks,
+        OsdServices osd,
+        ReplicaMessageSequencer order,
+        DamagedReplicaObjects copies) {
     /**
      * The error code with which a shard reports that its copy of an object is too damaged to apply the log entry of a
      * {@linkplain io.spirula.osd.pglog.EcPartialWrites partial write}. In such a reply, {@code tid} holds the write's
@@ -70,7 +79,7 @@ record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedR
 
     /** Appends a write's entries to the PG log, and returns the PG's last_complete. */
     EVersion append(List<EncodedLogEntry> records, EVersion trimTo, Transaction transaction) {
-        pg.members().appendAsReplica(records, trimTo, pg.statistics().take(records.getLast()), transaction);
+        pg.members().appendAsReplica(records, trimTo, storage.statistics().take(records.getLast()), transaction);
         copies.note(transaction);
         return pg.members().info().lastComplete();
     }
@@ -81,14 +90,14 @@ record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedR
      * @param applies false if this OSD could not apply the changes, so that the transaction has the log entries only
      */
     void submit(OsdRepOp message, int epoch, Transaction transaction, boolean applies, EVersion lastComplete) {
-        Clock clock = pg.osd().clock();
+        Clock clock = tasks.clock();
         long started = clock.nanoTime();
-        Runnable answer = pg.inThisInterval(() -> {
-            pg.osd().replicated(message.transaction().size(), clock.nanoTime() - started);
+        Runnable answer = tasks.inThisInterval(() -> {
+            osd.replicated(message.transaction().size(), clock.nanoTime() - started);
             reply(message, epoch, message.tid(), applies ? 0 : -Errno.EIO, lastComplete);
         });
         PooledBuffer.retain(message.transaction()); // The store itself releases no data that it compresses or defers.
-        pg.store().submit(transaction.journal(WriteRecord.encodedIn(message)), () -> {
+        storage.store().submit(transaction.journal(WriteRecord.encodedIn(message)), () -> {
             PooledBuffer.release(message.transaction());
             answer.run();
         });
@@ -106,10 +115,10 @@ record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedR
             List<EncodedLogEntry> records,
             Collection<PgLogEntry> damaged,
             Transaction transaction) {
-        pg.members().appendSkipped(records, pg.statistics().take(records.getLast()), transaction);
+        pg.members().appendSkipped(records, storage.statistics().take(records.getLast()), transaction);
         damaged.forEach(entry -> pg.members().markMissingLocally(entry.object(), entry.version(), transaction));
         EVersion lastComplete = pg.members().info().lastComplete();
-        pg.store().submit(transaction, pg.inThisInterval(() -> {
+        storage.store().submit(transaction, tasks.inThisInterval(() -> {
             damaged.forEach(entry -> reply(message, epoch, entry.version().version(), NOT_CAUGHT_UP, lastComplete));
             if (message.tid() == InFlightWriteQueue.NO_WRITE) {
                 reply(message, epoch, message.tid(), 0, lastComplete);

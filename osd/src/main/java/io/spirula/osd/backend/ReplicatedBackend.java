@@ -6,7 +6,8 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.LogEntryWithChanges;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.pglog.CleanRegionsCalculator;
 import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.store.ObjectStore;
@@ -15,12 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The backend of replicated PGs: every OSD of the PG stores a full replica of each object. Ceph: ReplicatedBackend. */
-record ReplicatedBackend(PgContext pg, InFlightWriteQueue queue, ReplicaWriteApplier applied) implements PgBackend {
+record ReplicatedBackend(PgMembership pg, PgStorage storage, InFlightWriteQueue queue, ReplicaWriteApplier applied)
+        implements PgBackend {
 
     @Override
     public void read(
             ObjectId object, ObjectInfo.VersionAndSize info, long offset, long length, ObjectStore.ReadCallback done) {
-        pg.store().read(pg.collection(), object, offset, length, done);
+        storage.store().read(storage.collection(), object, offset, length, done);
     }
 
     @Override
@@ -40,7 +42,7 @@ record ReplicatedBackend(PgContext pg, InFlightWriteQueue queue, ReplicaWriteApp
         WriteRecord record = new WriteRecord(write);
         OsdRepOp whole = null; // The messenger encodes a message once for all its receivers.
         for (PgShard other : queue.others()) {
-            PgWrite theirs = write.forMember(pg, other);
+            PgWrite theirs = write.forMember(pg.members(), other);
             if (theirs == write) {
                 whole = whole != null
                         ? whole
@@ -52,7 +54,7 @@ record ReplicatedBackend(PgContext pg, InFlightWriteQueue queue, ReplicaWriteApp
                         queue.message(tid, new WriteRecord(theirs), trimTo, other, queue.minLastCompleteOndisk()));
             }
         }
-        Transaction transaction = new Transaction().addAll(pg.collection(), record.changes());
+        Transaction transaction = new Transaction().addAll(storage.collection(), record.changes());
         queue.submitLocally(tid, record, trimTo, transaction);
     }
 
@@ -60,7 +62,8 @@ record ReplicatedBackend(PgContext pg, InFlightWriteQueue queue, ReplicaWriteApp
     public void replicate(OsdRepOp message, int epoch) {
         PgWrite write = applied.decode(message);
         applied.order().lookUp(() -> applied.copies().canApply(write), applies -> {
-            Transaction transaction = new Transaction().addAll(pg.collection(), applies ? write.changes() : List.of());
+            Transaction transaction =
+                    new Transaction().addAll(storage.collection(), applies ? write.changes() : List.of());
             EVersion complete = applied.append(write.records(), message.trimTo(), transaction);
             applied.submit(message, epoch, transaction, applies, complete);
         });

@@ -14,7 +14,10 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.StripeLayout;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.queue.HedgedReadPolicy;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -86,7 +89,10 @@ public final class ShardReader {
     /** The size of the blocks that a store's checksums cover. */
     private static final int BLOCK_BYTES = 4096;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
     final LocalShardReader own;
     private final StripeLayout layout;
     private final PartialWriteLogQueue skippedEntries;
@@ -97,13 +103,24 @@ public final class ShardReader {
     private long lastTid;
     private int interval;
 
-    ShardReader(PgContext pg, StripeLayout layout, PartialWriteLogQueue skippedEntries) {
+    ShardReader(
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            HedgedReadPolicy hedging,
+            StripeLayout layout,
+            PartialWriteLogQueue skippedEntries) {
         this.skippedEntries = skippedEntries;
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.hedging = hedging;
         this.layout = layout;
-        clock = pg.osd().clock();
-        hedging = pg.osd().hedging();
-        own = new LocalShardReader(pg.store(), pg.collection(), layout, pg.id().shard());
+        clock = tasks.clock();
+        own = new LocalShardReader(
+                storage.store(), storage.collection(), layout, pg.id().shard());
     }
 
     /** Drops all reads, because the interval has ended. */
@@ -210,7 +227,7 @@ public final class ShardReader {
             if (info != null && isCurrent(member, object, info.version())) {
                 done.accept(new ObjectMetadata(object, member, found, info));
             } else {
-                pg.reportDamagedCopy(member, object);
+                listener.reportDamagedCopy(member, object);
                 readAttributes(object, members, done, failed);
             }
         };
@@ -227,7 +244,7 @@ public final class ShardReader {
         SubRead request = new SubRead(member, reply -> next.accept(reply.attributes()), askAnother);
         send(request, object, new ObjectStore.Extent(0, 0), List.of(), ExpectedShardState.NOTHING);
         if (!members.isEmpty()) {
-            pg.later(hedging.usual(), askAnother);
+            tasks.later(hedging.usual(), askAnother);
         }
     }
 
@@ -435,12 +452,12 @@ public final class ShardReader {
                     && !pg.members().unfound().isIncompleteAt(member, target.object)
                     && !pg.log().versionOf(target.object).equals(target.info.version())) {
                 // The log does not confirm the version that was asked for, so the member that has named it is stale.
-                pg.reportDamagedCopy(target.witness, target.object);
+                listener.reportDamagedCopy(target.witness, target.object);
                 fail(member + " has a newer version of " + target.object + " than " + target.witness);
             } else {
                 bad.add(member);
                 boolean wasMissing = pg.members().missingAt(member).contains(target.object);
-                pg.reportDamagedCopy(member, target.object);
+                listener.reportDamagedCopy(member, target.object);
                 hasMetBadBlock |= result == LocalShardReader.BAD_BLOCK;
                 if (result == LocalShardReader.BAD_BLOCK && !wasMissing) {
                     pg.members().unfound().markPartlyIntact(member, target.object);
@@ -492,7 +509,7 @@ public final class ShardReader {
             if (!over && read.purpose == ReadPurpose.CLIENT) {
                 hedging.watch(this);
             } else if (!over && read.purpose == ReadPurpose.RECOVERY) {
-                pg.later(RECOVERY_HEDGE_DELAY, this::isLate);
+                tasks.later(RECOVERY_HEDGE_DELAY, this::isLate);
             }
         }
 
@@ -516,7 +533,7 @@ public final class ShardReader {
                 return;
             }
             long waited = clock.nanoTime() - startedNanos;
-            pg.later(Duration.ofNanos(waited), this::isLate);
+            tasks.later(Duration.ofNanos(waited), this::isLate);
             SortedMap<Integer, PgShard> late = new TreeMap<>(available);
             late.keySet().removeIf(shard -> !requested.contains(shard) || arrived.containsKey(shard));
             Set<Integer> others = new TreeSet<>(available.keySet());
@@ -680,8 +697,9 @@ public final class ShardReader {
     public void serve(OsdEcSubOpRead request) {
         int startedIn = interval;
         if (request.snapshot() != 0) {
-            pg.lookUp(
-                    () -> pg.store().withSnapshot(pg.collection(), request.snapshot(), request.object(), 1), heads -> {
+            storage.lookUp(
+                    () -> storage.store().withSnapshot(storage.collection(), request.snapshot(), request.object(), 1),
+                    heads -> {
                         ObjectId head = heads.isEmpty() ? request.object() : heads.getFirst();
                         int result = heads.isEmpty() ? -Errno.ENOENT : 0;
                         reply(request, startedIn, head, result, Bytes.EMPTY, Collections.emptySortedMap());

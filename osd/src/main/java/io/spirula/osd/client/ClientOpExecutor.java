@@ -22,7 +22,9 @@ import io.spirula.osd.op.OpExecution.OpResult;
 import io.spirula.osd.op.OpInfo;
 import io.spirula.osd.op.OpResourceBudget;
 import io.spirula.osd.op.PgObjectLister;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -41,7 +43,8 @@ final class ClientOpExecutor {
     /** The bytes of memory charged to the client for one page of an object listing (PGLS), before its size is known. */
     private static final int LISTING_BYTES = 4 << 20;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
     private final OsdServicesForClientOps osd;
     private final PgClientOpQueue.PgComponents parts;
     private final ClientOpValidator checks;
@@ -57,15 +60,21 @@ final class ClientOpExecutor {
     private final ArrayDeque<Runnable> waitingForLease = new ArrayDeque<>();
 
     ClientOpExecutor(
-            PgContext pg, OsdServicesForClientOps osd, PgBackoffs backoffs, PgClientOpQueue.PgComponents parts) {
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            OsdServicesForClientOps osd,
+            PgBackoffs backoffs,
+            PgClientOpQueue.PgComponents parts) {
         this.pg = pg;
+        this.storage = storage;
         this.osd = osd;
         this.parts = parts;
         checks = new ClientOpValidator(pg, osd);
-        space = new WriteSpaceCheck(pg, osd);
+        space = new WriteSpaceCheck(pg, storage, tasks, osd);
         hooks = new ObjectHookInvoker(pg, osd);
-        events = new ObjectEventLog(pg, parts);
-        writes = new InFlightClientWrites(pg, this, events, parts);
+        events = new ObjectEventLog(pg, storage, tasks, parts);
+        writes = new InFlightClientWrites(pg, storage, this, events, parts);
         preconditions = new ClientOpPreconditions(
                 pg,
                 osd,
@@ -74,7 +83,7 @@ final class ClientOpExecutor {
                 backoffs,
                 writes,
                 op -> space.followsDropped(op) || checks.mustDrop(op, op.traits()));
-        stages = new ClientOpStages(pg, osd, parts, this, preconditions, writes, space);
+        stages = new ClientOpStages(pg, storage, osd, parts, this, preconditions, writes, space);
     }
 
     void visit(Consumer<ClientOp> visitor) {
@@ -100,7 +109,7 @@ final class ClientOpExecutor {
         OsdOp m = op.message();
         OpInfo traits;
         try {
-            traits = OpInfo.of(pg.environment(), m.ops(), m.hasFlag(OsdOp.FLAG_RWORDERED));
+            traits = OpInfo.of(storage.environment(), m.ops(), m.hasFlag(OsdOp.FLAG_RWORDERED));
         } catch (MalformedInput | ClassMethodException e) {
             refuse(op, e instanceof ClassMethodException missing ? missing.errno() : Errno.EINVAL);
             return;
@@ -174,14 +183,14 @@ final class ClientOpExecutor {
 
     /** Prepares the execution of a request's operations, whose cost is charged to its client. */
     static OpExecution newExecution(
-            PgContext pg, OsdServicesForClientOps osd, ClientOp op, ObjectContext context, SnapContext snaps) {
+            PgStorage storage, OsdServicesForClientOps osd, ClientOp op, ObjectContext context, SnapContext snaps) {
         OsdOp m = op.message();
         ClientRequestOrigin source = new ClientRequestOrigin(op.reqid(), op.address(), m.mtime());
         OpResourceBudget budget = new OpResourceBudget(
                 osd.limits(),
                 op.newCost(),
                 (line, cause) -> osd.logLimit().log(op.user(), text -> LOG.warn(text, cause), () -> line));
-        return new OpExecution(pg.environment(), context, source, m.ops(), budget, snaps);
+        return new OpExecution(storage.environment(), context, source, m.ops(), budget, snaps);
     }
 
     void rejectForLackOfSpace(ClientOp op) {
@@ -209,12 +218,12 @@ final class ClientOpExecutor {
         cost.allocate(LISTING_BYTES);
         PgPool pool = pg.pool();
         PgObjectLister listing = new PgObjectLister(
-                pg.environment(),
+                storage.environment(),
                 pg.id().pg(),
                 pool == null ? 1 : pool.pgNum(),
                 pg.members().missing().items());
         ObjectId confirmedEnd = parts.recovery().verifier().firstUnconfirmed();
-        pg.store().lookUp(() -> list(op, listing), outcomes -> {
+        storage.store().lookUp(() -> list(op, listing), outcomes -> {
             cost.work(listing.examinedBytes());
             if (op.dropped) {
                 return;

@@ -4,7 +4,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.client.ClientOpDriver.Outcome;
 import io.spirula.osd.client.ClientOpDriver.Step;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -20,7 +20,7 @@ final class ClientOpPreconditions {
             this::overtakesNoDroppedWrite,
             this::isNotBlocklisted);
 
-    private final PgContext pg;
+    private final PgMembership pg;
     private final OsdServicesForClientOps osd;
     private final PgClientOpQueue.PgComponents parts;
     private final ClientOpExecutor executor;
@@ -29,7 +29,7 @@ final class ClientOpPreconditions {
     private final Predicate<ClientOp> followsDropped;
 
     ClientOpPreconditions(
-            PgContext pg,
+            PgMembership pg,
             OsdServicesForClientOps osd,
             PgClientOpQueue.PgComponents parts,
             ClientOpExecutor executor,

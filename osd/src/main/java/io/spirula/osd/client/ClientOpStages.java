@@ -14,7 +14,8 @@ import io.spirula.osd.hook.PoolHookSettings;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.ObjectSnapOps;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import java.util.List;
 
 /** The stages of a client's request on its primary. Each does nothing for a request that does not need it. */
@@ -31,7 +32,8 @@ final class ClientOpStages {
             this::reserveSpace,
             this::commitOrReply);
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
     private final OsdServicesForClientOps osd;
     private final PgClientOpQueue.PgComponents parts;
     private final ClientOpExecutor executor;
@@ -40,7 +42,8 @@ final class ClientOpStages {
     private final WriteSpaceCheck space;
 
     ClientOpStages(
-            PgContext pg,
+            PgMembership pg,
+            PgStorage storage,
             OsdServicesForClientOps osd,
             PgClientOpQueue.PgComponents parts,
             ClientOpExecutor executor,
@@ -48,6 +51,7 @@ final class ClientOpStages {
             InFlightClientWrites writes,
             WriteSpaceCheck space) {
         this.pg = pg;
+        this.storage = storage;
         this.osd = osd;
         this.parts = parts;
         this.executor = executor;
@@ -58,7 +62,7 @@ final class ClientOpStages {
 
     private Outcome lockObject(ClientOpDriver attempt) {
         boolean reads = attempt.op.traits().reads() || parts.writes().backend().preparesWrites();
-        return attempt.lock(pg.contexts().load(attempt.object), reads);
+        return attempt.lock(storage.contexts().load(attempt.object), reads);
     }
 
     private Outcome requireIntactObject(ClientOpDriver attempt) {
@@ -85,7 +89,7 @@ final class ClientOpStages {
         }
         ObjectId clone = m.hasFlag(OsdOp.FLAG_MAP_SNAP_CLONE)
                 ? ObjectSnapOps.findClone(attempt.context(), snapshot)
-                : ObjectSnapOps.find(pg.environment(), attempt.context(), snapshot);
+                : ObjectSnapOps.find(storage.environment(), attempt.context(), snapshot);
         if (clone == null) {
             return replyEnoent(attempt);
         }
@@ -101,7 +105,7 @@ final class ClientOpStages {
         OsdOp m = attempt.op.message();
         ObjectContext context = attempt.context();
         if (attempt.op.writes()) {
-            int errno = refusal(m, pg.environment().snapshots().forWrite(m.snaps()), context);
+            int errno = refusal(m, storage.environment().snapshots().forWrite(m.snaps()), context);
             return errno == 0 ? Outcome.CONTINUE : refuse(attempt, errno);
         }
         boolean ofClones = m.object().snap() == ObjectId.SNAPDIR && context.isWhiteout();
@@ -110,7 +114,7 @@ final class ClientOpStages {
 
     private Outcome askHooks(ClientOpDriver attempt) {
         ClientOp op = attempt.op;
-        PoolHookSettings pool = pg.hooks();
+        PoolHookSettings pool = parts.hooks().get();
         if (!op.writes()
                 || op.allowed
                 || pool.hooks().isEmpty() && pool.complete()
@@ -132,9 +136,9 @@ final class ClientOpStages {
         }
         ClientOp op = attempt.op;
         SnapContext snaps = op.writes() && !ClientOpExecutor.isOnEvents(op)
-                ? pg.environment().snapshots().forWrite(op.message().snaps())
+                ? storage.environment().snapshots().forWrite(op.message().snaps())
                 : SnapContext.EMPTY;
-        attempt.execution = ClientOpExecutor.newExecution(pg, osd, op, attempt.context(), snaps);
+        attempt.execution = ClientOpExecutor.newExecution(storage, osd, op, attempt.context(), snaps);
         attempt.execution.run(attempt::resume);
         return Outcome.WAIT;
     }
@@ -219,7 +223,7 @@ final class ClientOpStages {
                 : OpReplyFactory.read(
                         op, result, pg.epoch(), execution.outcomes(), hasVersion ? execution.userVersion() : 0);
         if (result >= 0) {
-            pg.statistics().count(attempt.object, execution.stats());
+            storage.statistics().count(attempt.object, execution.stats());
             parts.watches().apply(op.connection(), op.reqid().name(), attempt.context(), execution.watchEffects());
         }
         if (op.writes()) {
@@ -243,7 +247,7 @@ final class ClientOpStages {
     private boolean waitsForRestored(ClientOpDriver attempt) {
         for (ObjectOp one : attempt.op.message().ops()) {
             ObjectId from = one.op() == OsdOpCode.ROLLBACK
-                    ? ObjectSnapOps.restored(pg.environment(), attempt.context(), one)
+                    ? ObjectSnapOps.restored(storage.environment(), attempt.context(), one)
                     : null;
             if (from != null && !from.equals(attempt.object) && preconditions.waitsForRecovery(attempt.op, from)) {
                 return true;

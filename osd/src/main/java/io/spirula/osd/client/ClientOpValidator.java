@@ -15,14 +15,14 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.OpAccessScope;
 import io.spirula.osd.op.OpInfo;
 import io.spirula.osd.op.PgObjectLister;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
 import java.util.List;
 
 /**
  * Validates a client request independently of the object's state (caps, blocklist, size limits, full flags), and
  * decides whether it is executed, refused or dropped. Source of the order: PrimaryLogPG::do_op.
  */
-record ClientOpValidator(PgContext pg, OsdServicesForClientOps osd) {
+record ClientOpValidator(PgMembership pg, OsdServicesForClientOps osd) {
     private static final OsdCaps.RequiredPermissions READ = new OsdCaps.RequiredPermissions(true, false, List.of());
     private static final int OPERATIONS_MAX = 4096;
     private static final int SNAPSHOTS_MAX = 16_384;

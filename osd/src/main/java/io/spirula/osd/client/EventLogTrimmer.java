@@ -10,7 +10,9 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +42,16 @@ final class EventLogTrimmer {
     private static final int PAGE = 1000;
     private static final int OBJECTS_PER_STEP = 16;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
     private final PgClientOpQueue.PgComponents parts;
     private @Nullable EventCount counted;
 
-    EventLogTrimmer(PgContext pg, PgClientOpQueue.PgComponents parts) {
+    EventLogTrimmer(PgMembership pg, PgStorage storage, PgTasks tasks, PgClientOpQueue.PgComponents parts) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
         this.parts = parts;
     }
 
@@ -80,13 +86,13 @@ final class EventLogTrimmer {
      * @param newest an object of the event log; the objects before it receive no more events
      */
     void trim(ObjectId newest) {
-        pg.store().lookUp(() -> find(newest), found -> found.ifPresent(step -> take(step, newest)));
+        storage.store().lookUp(() -> find(newest), found -> found.ifPresent(step -> take(step, newest)));
     }
 
     private void take(TrimStep step, ObjectId newest) {
         if (pg.isActive() && (step.removal == null || remove(step.removal))) {
             counted = step.count;
-            pg.soon(() -> trim(newest));
+            tasks.soon(() -> trim(newest));
         }
     }
 
@@ -104,8 +110,9 @@ final class EventLogTrimmer {
      * counting further. Returns empty if there is nothing to do.
      */
     private Optional<TrimStep> nextStep(ObjectId newest) {
-        List<ObjectId> objects = pg.store().list(pg.collection(), WriteEventObjectNames.begin(newest), newest, 2);
-        long kept = pg.hooks().events();
+        List<ObjectId> objects =
+                storage.store().list(storage.collection(), WriteEventObjectNames.begin(newest), newest, 2);
+        long kept = parts.hooks().get().events();
         if (kept == 0 || objects.size() < 2 || mostEventsSince(objects.get(1)) < kept) {
             return Optional.empty();
         }
@@ -134,7 +141,7 @@ final class EventLogTrimmer {
             return from; // a later trim has counted further
         }
         EventCount count = from;
-        for (ObjectId object : pg.store().list(pg.collection(), from.last, newest, OBJECTS_PER_STEP)) {
+        for (ObjectId object : storage.store().list(storage.collection(), from.last, newest, OBJECTS_PER_STEP)) {
             if (!object.equals(from.last)) {
                 count = new EventCount(from.oldest, object, count.events + eventsIn(object));
             }
@@ -143,16 +150,16 @@ final class EventLogTrimmer {
     }
 
     private int eventsIn(ObjectId object) {
-        Bytes count = pg.store().attribute(pg.collection(), object, COUNT);
+        Bytes count = storage.store().attribute(storage.collection(), object, COUNT);
         return count == null ? 0 : new Decoder(count).i32();
     }
 
     private Bytes lastKey(ObjectId object) {
         Bytes last = Bytes.EMPTY;
-        SortedMap<Bytes, Bytes> page = pg.store().omap(pg.collection(), object, null, PAGE);
+        SortedMap<Bytes, Bytes> page = storage.store().omap(storage.collection(), object, null, PAGE);
         while (!page.isEmpty()) {
             last = page.lastKey();
-            page = pg.store().omap(pg.collection(), object, last, PAGE);
+            page = storage.store().omap(storage.collection(), object, last, PAGE);
         }
         return last;
     }
@@ -161,8 +168,8 @@ final class EventLogTrimmer {
         if (!isFree(oldest.first) || !isFree(oldest.second)) {
             return false;
         }
-        ObjectContext first = pg.contexts().load(oldest.first);
-        ObjectContext second = pg.contexts().load(oldest.second);
+        ObjectContext first = storage.contexts().load(oldest.first);
+        ObjectContext second = storage.contexts().load(oldest.second);
         if (!first.isWritable() || !second.isWritable() || !first.exists() || !second.exists()) {
             return false;
         }
@@ -177,8 +184,8 @@ final class EventLogTrimmer {
                 new ArrayList<>(removal.seal(version, pg.lastUserVersion(), SnapContext.EMPTY));
         steps.addAll(note.seal(
                 new EVersion(version.epoch(), version.version() + 1), pg.lastUserVersion(), SnapContext.EMPTY));
-        pg.statistics().count(first.id(), removal.stats());
-        pg.statistics().count(second.id(), note.stats());
+        storage.statistics().count(first.id(), removal.stats());
+        storage.statistics().count(second.id(), note.stats());
         parts.writes().write(steps, () -> {
             first.release();
             second.release();
@@ -187,6 +194,6 @@ final class EventLogTrimmer {
     }
 
     private boolean isFree(ObjectId object) {
-        return !pg.members().isDegraded(object) && !parts.scrubs().holds(object) && pg.isChangeable(object);
+        return !pg.members().isDegraded(object) && !parts.scrubs().holds(object) && storage.isChangeable(object);
     }
 }

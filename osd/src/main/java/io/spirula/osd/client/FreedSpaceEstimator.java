@@ -4,7 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
@@ -35,7 +36,8 @@ final class FreedSpaceEstimator {
      */
     private static final int EXTENTS_MAX = 1024;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
     private final OpExecution write;
     private final ObjectId object;
     private final boolean mayBeCompressed;
@@ -45,11 +47,12 @@ final class FreedSpaceEstimator {
     private int rangePairs;
     private boolean replacesHeader;
 
-    private FreedSpaceEstimator(PgContext pg, OpExecution write) {
+    private FreedSpaceEstimator(PgMembership pg, PgStorage storage, OpExecution write) {
         this.pg = pg;
+        this.storage = storage;
         this.write = write;
         object = write.context().id();
-        mayBeCompressed = pg.store()
+        mayBeCompressed = storage.store()
                         .poolUsage()
                         .getOrDefault(object.pool(), PoolUsage.NONE)
                         .compressed()
@@ -60,9 +63,9 @@ final class FreedSpaceEstimator {
      * Returns the bytes that a write frees, or 0 if the store cannot read the object. Must be called within
      * {@link ObjectStore#lookUp}, because it may need disk reads.
      */
-    static long of(PgContext pg, OpExecution write) {
+    static long of(PgMembership pg, PgStorage storage, OpExecution write) {
         return write.context().exists()
-                ? StoreException.unlessFailed(new FreedSpaceEstimator(pg, write)::measure)
+                ? StoreException.unlessFailed(new FreedSpaceEstimator(pg, storage, write)::measure)
                         .orElse(0L)
                 : 0;
     }
@@ -99,7 +102,7 @@ final class FreedSpaceEstimator {
     private IntervalSet ownData() {
         IntervalSet own = IntervalSet.EMPTY;
         if (!write.context().snapSet().hasClones() && !write.clones() && !mayBeCompressed) {
-            List<ObjectStore.Extent> extents = pg.store().extents(pg.collection(), object);
+            List<ObjectStore.Extent> extents = storage.store().extents(storage.collection(), object);
             for (ObjectStore.Extent extent : extents.subList(0, Math.min(extents.size(), EXTENTS_MAX))) {
                 own = own.plus(extent.offset(), extent.length());
             }
@@ -118,7 +121,7 @@ final class FreedSpaceEstimator {
     }
 
     private void visit(Bytes first, Bytes end) {
-        pg.store().visitOmap(pg.collection(), object, first, (key, value) -> {
+        storage.store().visitOmap(storage.collection(), object, first, (key, value) -> {
             boolean counts = key.compareTo(end) < 0 && rangePairs++ < RANGE_PAIRS_MAX;
             if (counts) {
                 pairs.put(key.compact(), value.size());
@@ -129,8 +132,8 @@ final class FreedSpaceEstimator {
 
     private long oldPairs() {
         if (!keys.isEmpty()) {
-            pg.store()
-                    .omapValues(pg.collection(), object, keys, VALUES_BYTES_MAX)
+            storage.store()
+                    .omapValues(storage.collection(), object, keys, VALUES_BYTES_MAX)
                     .forEach((key, value) -> pairs.put(key, value.size()));
         }
         return pairs.entrySet().stream()
@@ -141,12 +144,14 @@ final class FreedSpaceEstimator {
     private long oldRecord() {
         SortedMap<Bytes, Bytes> old = new TreeMap<>();
         if (!attributes.isEmpty()) {
-            old.putAll(pg.store().attributes(pg.collection(), object));
+            old.putAll(storage.store().attributes(storage.collection(), object));
             old.keySet().retainAll(attributes);
         }
         return ObjectStore.weight(old)
                 + (replacesHeader
-                        ? pg.store().omapHeader(pg.collection(), object).size()
+                        ? storage.store()
+                                .omapHeader(storage.collection(), object)
+                                .size()
                         : 0);
     }
 }

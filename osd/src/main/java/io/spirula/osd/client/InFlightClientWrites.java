@@ -17,7 +17,8 @@ import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.op.OpExecution.OpResult;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.pglog.PgLog;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +31,8 @@ import java.util.Map;
  * detected as a duplicate: it gets the original reply and is not executed twice.
  */
 final class InFlightClientWrites {
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
     private final ClientOpExecutor progress;
     private final ObjectEventLog events;
     private final PgClientOpQueue.PgComponents parts;
@@ -38,10 +40,15 @@ final class InFlightClientWrites {
     private final Map<ReqId, List<ClientOp>> inFlight = new HashMap<>();
 
     InFlightClientWrites(
-            PgContext pg, ClientOpExecutor progress, ObjectEventLog events, PgClientOpQueue.PgComponents parts) {
+            PgMembership pg,
+            PgStorage storage,
+            ClientOpExecutor progress,
+            ObjectEventLog events,
+            PgClientOpQueue.PgComponents parts) {
         this.events = events;
         this.parts = parts;
         this.pg = pg;
+        this.storage = storage;
         this.progress = progress;
     }
 
@@ -78,9 +85,9 @@ final class InFlightClientWrites {
 
     /** Returns whether a write appends an event to the PG's event log ({@link ObjectEventLog}). */
     boolean hasEvent(ClientOp op, OpExecution execution) {
-        return pg.hooks().events() > 0
+        return parts.hooks().get().events() > 0
                 && isReported(op, execution)
-                && pg.environment().supportsOmap();
+                && storage.environment().supportsOmap();
     }
 
     /**
@@ -102,7 +109,8 @@ final class InFlightClientWrites {
         ClientOp op = attempt.op;
         OpExecution execution = attempt.execution();
         boolean existed = execution.context().exists();
-        SnapContext snaps = pg.environment().snapshots().forWrite(op.message().snaps());
+        SnapContext snaps =
+                storage.environment().snapshots().forWrite(op.message().snaps());
         if (ClientOpExecutor.isOnEvents(op)) {
             snaps = SnapContext.EMPTY; // no snapshot keeps events, so the removal frees their space
             events.removedByClient();
@@ -117,8 +125,8 @@ final class InFlightClientWrites {
                     .toList();
             sealed.set(sealed.size() - 1, new LogEntryWithChanges(entry.withResults(result, returns), own.changes()));
         }
-        pg.statistics().count(context.id(), execution.stats());
-        PoolHookSettings hooks = pg.hooks();
+        storage.statistics().count(context.id(), execution.stats());
+        PoolHookSettings hooks = parts.hooks().get();
         boolean hasListener = hooks.events() > 0 || !hooks.hooks().isEmpty();
         ObjectEvent event = hasListener && isReported(op, execution) ? event(op, context, existed, entry) : null;
         Runnable durable = stored;

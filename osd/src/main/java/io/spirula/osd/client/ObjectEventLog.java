@@ -14,7 +14,9 @@ import io.spirula.osd.op.ClientRequestOrigin;
 import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,9 @@ final class ObjectEventLog {
     /** The number of events after which the PG's event log rolls over to a new RADOS object. */
     private static final int EVENTS_PER_OBJECT = 1000;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
     private final PgClientOpQueue.PgComponents parts;
     private @Nullable Bytes locator;
     private @Nullable ObjectId newest;
@@ -39,10 +43,12 @@ final class ObjectEventLog {
     private int started;
     private final EventLogTrimmer retention;
 
-    ObjectEventLog(PgContext pg, PgClientOpQueue.PgComponents parts) {
+    ObjectEventLog(PgMembership pg, PgStorage storage, PgTasks tasks, PgClientOpQueue.PgComponents parts) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
         this.parts = parts;
-        retention = new EventLogTrimmer(pg, parts);
+        retention = new EventLogTrimmer(pg, storage, tasks, parts);
     }
 
     /** Handles an interval change. The event log continues in a new object in the next interval. */
@@ -73,11 +79,11 @@ final class ObjectEventLog {
         if (pg.members().isDegraded(object)) {
             return false;
         }
-        if (!pg.isChangeable(object)) {
+        if (!storage.isChangeable(object)) {
             parts.scrubs().repair().repairLocalCopy(object);
             return false;
         }
-        return pg.contexts().load(object).isWritable();
+        return storage.contexts().load(object).isWritable();
     }
 
     private ObjectId start() {
@@ -93,7 +99,7 @@ final class ObjectEventLog {
         locator = key;
         newest = object;
         events = 0;
-        pg.soon(() -> retention.trim(object));
+        tasks.soon(() -> retention.trim(object));
         return object;
     }
 
@@ -104,7 +110,7 @@ final class ObjectEventLog {
     private ObjectId createUnused(PgPool pool, Bytes key) {
         while (true) {
             ObjectId object = WriteEventObjectNames.object(pool, pg.id().pg().pool(), key, pg.nextVersion(), ++started);
-            if (pg.contexts().create(object)) {
+            if (storage.contexts().create(object)) {
                 return object;
             }
         }
@@ -115,16 +121,16 @@ final class ObjectEventLog {
 
     /** Returns the change that stores an event. Its log entry gets the version {@code at}. */
     EventAppendAndLock append(ObjectEvent event, EVersion at) {
-        ObjectContext context = pg.contexts().load(next());
+        ObjectContext context = storage.contexts().load(next());
         context.acquire(false, true, () -> {});
         events = context.exists() ? events + 1 : 1; // a client may have removed the object
         ClientRequestOrigin source = new ClientRequestOrigin(ReqId.NONE, EntityAddr.NONE, event.time());
-        OpExecution write = new OpExecution(pg.environment(), context, source, List.of());
+        OpExecution write = new OpExecution(storage.environment(), context, source, List.of());
         write.setOmap(WriteEventObjectNames.key(event.version()), ObjectEvent.CODEC.toBytes(event));
         write.setAttribute(EventLogTrimmer.COUNT, new Encoder(4).u32(events).toBytes());
         LogEntryWithChanges change =
                 write.seal(at, pg.lastUserVersion(), SnapContext.EMPTY).getLast();
-        pg.statistics().count(context.id(), write.stats());
+        storage.statistics().count(context.id(), write.stats());
         return new EventAppendAndLock(change, context);
     }
 }

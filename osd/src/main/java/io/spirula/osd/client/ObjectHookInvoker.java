@@ -8,7 +8,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.hook.ObjectHook;
 import io.spirula.osd.hook.PoolHookSettings;
 import io.spirula.osd.hook.ProposedWrite;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntConsumer;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Invokes a pool's {@link ObjectHook}s before and after client writes. A hook that throws or times out fails only the
  * write concerned.
  */
-record ObjectHookInvoker(PgContext pg, OsdServicesForClientOps osd) {
+record ObjectHookInvoker(PgMembership pg, OsdServicesForClientOps osd) {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectHookInvoker.class);
 
     /**

@@ -7,7 +7,7 @@ import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.op.OpExecution.OpResult;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
 import io.spirula.osd.pglog.PgLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ final class OpReplyFactory {
      * Returns the ENOENT reply for an object that does not exist. It carries the PG's last user version, which is a
      * lower bound for the version that the object gets if it is created. Ceph: set_enoent_reply_versions.
      */
-    static OsdOpReply absent(ClientOp op, PgContext pg, List<OpResult> outcomes) {
+    static OsdOpReply absent(ClientOp op, PgMembership pg, List<OpResult> outcomes) {
         return build(op, -Errno.ENOENT, pg.epoch(), outcomes, EVersion.ZERO, pg.lastUpdate(), pg.lastUserVersion());
     }
 

@@ -7,7 +7,7 @@ import io.spirula.common.msgr.Features;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.PgObjectRange;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,11 +57,11 @@ public final class PgBackoffs {
         }
     }
 
-    private final PgContext pg;
+    private final PgMembership pg;
     private final OsdServicesForClientOps osd;
     private final Map<Connection, List<Backoff>> byClient = new LinkedHashMap<>(0);
 
-    PgBackoffs(PgContext pg, OsdServicesForClientOps osd) {
+    PgBackoffs(PgMembership pg, OsdServicesForClientOps osd) {
         this.pg = pg;
         this.osd = osd;
     }

@@ -4,8 +4,11 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.backend.PgWriteReplicator;
+import io.spirula.osd.hook.PoolHookSettings;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.recovery.RecoveryDriver;
 import io.spirula.osd.scrub.ScrubDriver;
 import io.spirula.osd.watch.PgWatches;
@@ -13,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The clients' requests to one placement group of which this OSD is the primary. A request is in exactly one state:
@@ -28,21 +32,26 @@ public final class PgClientOpQueue {
 
     /** The components of a PG that client requests use. */
     public record PgComponents(
-            PgWriteReplicator writes, PgWatches watches, RecoveryDriver recovery, ScrubDriver scrubs) {}
+            PgWriteReplicator writes,
+            PgWatches watches,
+            RecoveryDriver recovery,
+            ScrubDriver scrubs,
+            Supplier<PoolHookSettings> hooks) {}
 
-    private final PgContext pg;
+    private final PgMembership pg;
     private final OsdServicesForClientOps osd;
     private final PgComponents parts;
     private final PgBackoffs backoffs;
     private final ClientOpExecutor progress;
     private final ArrayDeque<ClientOp> waitingForActive = new ArrayDeque<>();
 
-    public PgClientOpQueue(PgContext pg, OsdServicesForClientOps osd, PgComponents parts) {
+    public PgClientOpQueue(
+            PgMembership pg, PgStorage storage, PgTasks tasks, OsdServicesForClientOps osd, PgComponents parts) {
         this.pg = pg;
         this.osd = osd;
         this.parts = parts;
         backoffs = new PgBackoffs(pg, osd);
-        progress = new ClientOpExecutor(pg, osd, backoffs, parts);
+        progress = new ClientOpExecutor(pg, storage, tasks, osd, backoffs, parts);
     }
 
     /** Passes all unanswered requests to {@code visitor}. */

@@ -7,7 +7,8 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.store.LruMap;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgTasks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +30,9 @@ final class ReplicaLease {
 
     private record Request(long sentNanos, Reactor.Timer timeout, Consumer<Optional<EVersion>> answer) {}
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgTasks tasks;
+    private final Reactor reactor;
     private final Map<Long, Request> requests = new HashMap<>();
 
     /** The versions that the primary has confirmed. They matter for objects of which the PG log has no entry. */
@@ -42,8 +45,10 @@ final class ReplicaLease {
 
     private boolean isRenewalScheduled;
 
-    ReplicaLease(PgContext pg) {
+    ReplicaLease(PgMembership pg, PgTasks tasks, Reactor reactor) {
         this.pg = pg;
+        this.tasks = tasks;
+        this.reactor = reactor;
         untilNanos = now();
     }
 
@@ -78,7 +83,7 @@ final class ReplicaLease {
 
     private void ask(ObjectId object, Consumer<Optional<EVersion>> answer) {
         long tid = ++lastTid;
-        Reactor.Timer timeout = pg.osd().reactor().schedule(REPLY_TIMEOUT, () -> {
+        Reactor.Timer timeout = reactor.schedule(REPLY_TIMEOUT, () -> {
             requests.remove(tid);
             answer.accept(Optional.empty());
         });
@@ -114,7 +119,7 @@ final class ReplicaLease {
     private void renewAfter(Duration delay) {
         if (!isRenewalScheduled && now() - usedNanos < IDLE.toNanos()) {
             isRenewalScheduled = true;
-            pg.later(delay, () -> {
+            tasks.later(delay, () -> {
                 isRenewalScheduled = false;
                 ask(ObjectId.MIN, _ -> {});
             });
@@ -122,6 +127,6 @@ final class ReplicaLease {
     }
 
     private long now() {
-        return pg.osd().clock().nanoTime();
+        return tasks.clock().nanoTime();
     }
 }

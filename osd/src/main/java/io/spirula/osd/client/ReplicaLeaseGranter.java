@@ -10,7 +10,11 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PgWriteReplicator;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.op.ObjectContextCache;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgTasks;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +23,11 @@ public final class ReplicaLeaseGranter {
     /** The most requests that wait for their objects. Further ones are sent to the primary as ordinary reads. */
     private static final int WAITING_MAX = 64;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final ObjectContextCache contexts;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final OsdServices osd;
     private final PgWriteReplicator writes;
 
     /** Whether a scrub in this interval has found all replicas equal. */
@@ -27,8 +35,18 @@ public final class ReplicaLeaseGranter {
 
     private int waiting;
 
-    public ReplicaLeaseGranter(PgContext pg, PgWriteReplicator writes) {
+    public ReplicaLeaseGranter(
+            PgMembership pg,
+            ObjectContextCache contexts,
+            PgTasks tasks,
+            PgListener listener,
+            OsdServices osd,
+            PgWriteReplicator writes) {
         this.pg = pg;
+        this.contexts = contexts;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.osd = osd;
         this.writes = writes;
     }
 
@@ -59,13 +77,13 @@ public final class ReplicaLeaseGranter {
             return;
         }
         pg.requireOwn(object);
-        ObjectContext context = pg.contexts().load(object);
+        ObjectContext context = contexts.load(object);
         waiting++;
-        Runnable locked = pg.inThisInterval(() -> {
+        Runnable locked = tasks.inThisInterval(() -> {
             waiting--;
             boolean isSound = isSettled(object) && !context.isDamaged() && !context.isDisputed();
             if (isSound && request.damaged() && context.exists()) {
-                pg.reportDamagedCopy(replica, object);
+                listener.reportDamagedCopy(replica, object);
             }
             reply(from, replica, request, isSound ? context.summary().version() : EVersion.MAX);
             context.release();
@@ -94,10 +112,9 @@ public final class ReplicaLeaseGranter {
 
     private void reply(int to, @Nullable PgShard replica, OsdReplicaLeaseRequest request, EVersion version) {
         Duration lease = replica != null && mayGrant(replica) ? pg.members().shareLease() : Duration.ZERO;
-        pg.osd()
-                .sendToOsd(
-                        to,
-                        new OsdReplicaLeaseReply(
-                                request.tid(), pg.epoch(), pg.id(), lease, writes.lastDurable(), version, scrubbed));
+        osd.sendToOsd(
+                to,
+                new OsdReplicaLeaseReply(
+                        request.tid(), pg.epoch(), pg.id(), lease, writes.lastDurable(), version, scrubbed));
     }
 }

@@ -14,7 +14,9 @@ import io.spirula.osd.op.ObjectSnapOps;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.op.OpInfo;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,7 +48,9 @@ public final class ReplicaReads {
             OsdOpCode.OMAPGETVALSBYKEYS,
             OsdOpCode.OMAPGETHEADER);
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
     private final OsdServicesForClientOps osd;
 
     /** The unanswered reads. The messenger's limits on each client's requests bound them. */
@@ -55,8 +59,10 @@ public final class ReplicaReads {
     /** The lease of this interval; null until the first read. */
     private @Nullable ReplicaLease lease;
 
-    public ReplicaReads(PgContext pg, OsdServicesForClientOps osd) {
+    public ReplicaReads(PgMembership pg, PgStorage storage, PgTasks tasks, OsdServicesForClientOps osd) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
         this.osd = osd;
     }
 
@@ -81,7 +87,7 @@ public final class ReplicaReads {
                 || !m.ops().stream().allMatch(one -> SERVED.contains(one.op()))) {
             return false;
         }
-        op.traits = OpInfo.of(pg.environment(), m.ops(), false);
+        op.traits = OpInfo.of(storage.environment(), m.ops(), false);
         return new ClientOpValidator(pg, osd).refusal(op, op.traits()) == 0;
     }
 
@@ -112,7 +118,7 @@ public final class ReplicaReads {
 
     private ReplicaLease lease() {
         if (lease == null) {
-            lease = new ReplicaLease(pg);
+            lease = new ReplicaLease(pg, tasks, osd.reactor());
         }
         return lease;
     }
@@ -131,7 +137,7 @@ public final class ReplicaReads {
             long snapshot = op.message().object().snap();
             loadCurrent(head, context -> {
                 ObjectId found =
-                        snapshot == ObjectId.HEAD ? head : ObjectSnapOps.find(pg.environment(), context, snapshot);
+                        snapshot == ObjectId.HEAD ? head : ObjectSnapOps.find(storage.environment(), context, snapshot);
                 if (found == null) {
                     answer(head, OpReplyFactory.absent(op, pg, List.of()));
                 } else if (found.equals(head)) {
@@ -144,7 +150,7 @@ public final class ReplicaReads {
 
         private void loadCurrent(ObjectId object, Consumer<ObjectContext> then) {
             boolean wasMissing = pg.members().isMissing(object);
-            pg.lookUp(() -> pg.contexts().readUncached(object), context -> {
+            storage.lookUp(() -> storage.contexts().readUncached(object), context -> {
                 if (context.isDamaged() || !object.equals(head) && !context.exists()) {
                     damaged(object);
                 }
@@ -168,7 +174,7 @@ public final class ReplicaReads {
                 return;
             }
             op.reached(ClientOp.Stage.STARTED, "started");
-            OpExecution execution = ClientOpExecutor.newExecution(pg, osd, op, context, SnapContext.EMPTY);
+            OpExecution execution = ClientOpExecutor.newExecution(storage, osd, op, context, SnapContext.EMPTY);
             execution.run(() -> {
                 int result = execution.result();
                 if (execution.damagedObject() != null) {

@@ -12,7 +12,9 @@ import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.pgcore.FreeSpaceLedger;
 import io.spirula.osd.pgcore.FreeSpaceLedger.FillLimit;
 import io.spirula.osd.pgcore.FreeSpaceLedger.SpaceAvailability;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.pgcore.SpaceRequirement;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -55,7 +57,9 @@ final class WriteSpaceCheck {
         }
     }
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
     private final OsdServicesForClientOps osd;
     private final FreeSpaceLedger ledger;
     private final Set<ClientWriteStream> dropped = new LinkedHashSet<>();
@@ -63,8 +67,10 @@ final class WriteSpaceCheck {
     private long usedBytes;
     private long firstUseNanos;
 
-    WriteSpaceCheck(PgContext pg, OsdServicesForClientOps osd) {
+    WriteSpaceCheck(PgMembership pg, PgStorage storage, PgTasks tasks, OsdServicesForClientOps osd) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
         this.osd = osd;
         ledger = osd.space();
     }
@@ -166,7 +172,7 @@ final class WriteSpaceCheck {
         if (op.growth == null || op.growth.of != execution) {
             op.growth = null;
             long created = execution.stats().objects > 0 ? WriteSpaceEstimator.OVERHEAD_BYTES : 0;
-            pg.store().lookUp(() -> FreedSpaceEstimator.of(pg, execution), freed -> {
+            storage.store().lookUp(() -> FreedSpaceEstimator.of(pg, storage, execution), freed -> {
                 op.growth = new NetSpaceUsage(execution, created + execution.storedBytes() - freed);
                 if (waits[0]) {
                     again.run();
@@ -220,7 +226,7 @@ final class WriteSpaceCheck {
      * then closes the connection.
      */
     private void resendLater(ClientWriteStream sender, SpaceRequirement need, FillLimit limit) {
-        pg.later(RETRY, () -> {
+        tasks.later(RETRY, () -> {
             if (sender.connection.isClosed() || poolHas(PoolFlag.FULL) && !sender.forces) {
                 dropped.remove(sender);
                 osd.shareMap(sender.connection);

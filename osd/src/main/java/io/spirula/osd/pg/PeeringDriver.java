@@ -13,6 +13,8 @@ import io.spirula.osd.peering.PeeringMessage;
 import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.peering.ShardProbeRequest;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.recovery.BackfillInterval;
 import io.spirula.osd.store.CollectionId;
@@ -38,16 +40,20 @@ final class PeeringDriver {
     private static final Logger LOG = LoggerFactory.getLogger(PeeringDriver.class);
 
     private final PlacementGroup pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
     private final OsdServicesForPg host;
     private final PgPeering peering;
     final PgReservations reservations;
     private boolean dismissed;
 
-    PeeringDriver(PlacementGroup pg, OsdServicesForPg host, PgPeering peering) {
+    PeeringDriver(PlacementGroup pg, PgStorage storage, PgTasks tasks, OsdServicesForPg host, PgPeering peering) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
         this.host = host;
         this.peering = peering;
-        reservations = new PgReservations(pg, host);
+        reservations = new PgReservations(pg, tasks, pg, host);
     }
 
     /** Advances peering to the next OSD map. {@code more} adds further changes to the same transaction. */
@@ -81,7 +87,7 @@ final class PeeringDriver {
             pg.intervalChanged();
         }
         Transaction transaction =
-                applicable(effects.transaction(), effects.diverged()).follow(pg.collection());
+                applicable(effects.transaction(), effects.diverged()).follow(storage.collection());
         if (!effects.skipped().isEmpty()) {
             applySkipped(effects.skipped(), transaction);
         }
@@ -89,7 +95,7 @@ final class PeeringDriver {
         List<PeeringEvent> then = effects.whenDurable();
         if (!transaction.isEmpty() || !then.isEmpty()) {
             host.store().submit(transaction, () -> {
-                if (!pg.hasEnded()) {
+                if (!tasks.hasEnded()) {
                     then.forEach(this::handle);
                 }
             });
@@ -106,7 +112,7 @@ final class PeeringDriver {
         ShardProbe.run(
                 Objects.requireNonNull(pg.writes().backend().shards()),
                 request,
-                areIntact -> pg.soon(() -> handle(new PeeringEvent.ShardsProbed(request, areIntact))));
+                areIntact -> tasks.soon(() -> handle(new PeeringEvent.ShardsProbed(request, areIntact))));
     }
 
     /**
@@ -114,10 +120,10 @@ final class PeeringDriver {
      * turn out to be damaged are marked missing.
      */
     private void applySkipped(List<PgLogEntry> entries, Transaction transaction) {
-        Map<ObjectId, Bytes> infos = PartialWriteCatchUp.readInfos(pg, entries, ofObjects(transaction));
-        for (ObjectId object :
-                PartialWriteCatchUp.apply(pg, entries, infos, transaction).keySet()) {
-            pg.members().markMissingLocally(object, BackfillInterval.needed(pg, object), transaction);
+        Map<ObjectId, Bytes> infos = PartialWriteCatchUp.readInfos(storage, entries, ofObjects(transaction));
+        for (ObjectId object : PartialWriteCatchUp.apply(pg, storage, entries, infos, transaction)
+                .keySet()) {
+            pg.members().markMissingLocally(object, BackfillInterval.needed(pg, storage, object), transaction);
         }
         pg.members().persist(transaction);
     }
@@ -127,7 +133,7 @@ final class PeeringDriver {
         List<ObjectChange> changes = new ArrayList<>();
         for (Transaction.Op op : transaction.ops()) {
             if (op instanceof Transaction.Change(CollectionId collection, ObjectChange change)
-                    && collection.equals(pg.collection())
+                    && collection.equals(storage.collection())
                     && !change.object().equals(PgMetaObject.objectOf(pg.id()))) {
                 changes.add(change);
             }
@@ -145,7 +151,7 @@ final class PeeringDriver {
             return transaction;
         }
         List<ObjectChange> changes = ofObjects(transaction);
-        ObjectId damaged = changes.isEmpty() ? null : host.store().unchangeable(pg.collection(), changes);
+        ObjectId damaged = changes.isEmpty() ? null : host.store().unchangeable(storage.collection(), changes);
         damaged = damaged == null ? firstStale(changes, diverged) : damaged;
         if (damaged == null) {
             return transaction;
@@ -157,7 +163,7 @@ final class PeeringDriver {
             }
         }
         Transaction other = new Transaction();
-        lost.forEach(object -> other.add(pg.collection(), new ObjectChange.Remove(object)));
+        lost.forEach(object -> other.add(storage.collection(), new ObjectChange.Remove(object)));
         for (Transaction.Op op : transaction.ops()) {
             boolean isAboutOne = op instanceof Transaction.Change(CollectionId collection, ObjectChange change)
                     && (lost.contains(change.object()) || lost.contains(change.changed()));
@@ -189,7 +195,7 @@ final class PeeringDriver {
             } else if (change instanceof ObjectChange.SetAttributes
                     && undone != null
                     && !replaced.contains(change.object())
-                    && BackfillInterval.of(host.store(), pg.collection(), change.object())
+                    && BackfillInterval.of(host.store(), storage.collection(), change.object())
                                     .compareTo(undone.getLast().version())
                             < 0) {
                 return change.object();
@@ -210,7 +216,7 @@ final class PeeringDriver {
     private void checkReadableLater() {
         Duration wait = peering.formerLeaseRemaining();
         if (!wait.isZero()) {
-            pg.later(wait, () -> {
+            tasks.later(wait, () -> {
                 handle(new PeeringEvent.CheckReadable());
                 checkReadableLater();
             });
@@ -219,7 +225,7 @@ final class PeeringDriver {
 
     private void renewLeaseLater() {
         Duration soon = host.readLease(pg.id().pg().pool()).dividedBy(2);
-        pg.later(soon, () -> {
+        tasks.later(soon, () -> {
             handle(new PeeringEvent.RenewLease());
             renewLeaseLater();
         });

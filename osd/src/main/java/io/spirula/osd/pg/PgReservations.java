@@ -8,7 +8,9 @@ import io.spirula.osd.peering.PeeringEffects;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.peering.ReserveMessage;
 import io.spirula.osd.pgcore.OsdFullState;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.recovery.AsyncReserver;
 import io.spirula.osd.store.ObjectStore;
 
@@ -16,7 +18,7 @@ import io.spirula.osd.store.ObjectStore;
  * A PG's reservations for recovery and backfill on this OSD, and the check that the disk has enough space for a
  * backfill.
  */
-record PgReservations(PgContext pg, OsdServicesForPg host) {
+record PgReservations(PgMembership pg, PgTasks tasks, PgListener listener, OsdServicesForPg host) {
     void carryOut(PeeringEffects.ReservationRequest reservation) {
         ShardPgId id = pg.id();
         AsyncReserver<ShardPgId> local = host.recovery().local();
@@ -31,7 +33,8 @@ record PgReservations(PgContext pg, OsdServicesForPg host) {
             case PeeringEffects.ReservationRequest.UpdateLocal r -> local.update(id, r.priority());
             case PeeringEffects.ReservationRequest.CancelLocal r -> local.cancel(id);
             case PeeringEffects.ReservationRequest.RequestRemote r -> {
-                Runnable granted = pg.inThisInterval(() -> pg.handle(new RecoveryEvent.RemoteReserved(isTooFull())));
+                Runnable granted =
+                        tasks.inThisInterval(() -> listener.handle(new RecoveryEvent.RemoteReserved(isTooFull())));
                 remote.request(id, r.priority(), granted, later(new RecoveryEvent.RemotePreempted()));
             }
             case PeeringEffects.ReservationRequest.CancelRemote r -> {
@@ -39,12 +42,12 @@ record PgReservations(PgContext pg, OsdServicesForPg host) {
                 host.recovery().expect(id, 0);
             }
             case PeeringEffects.ReservationRequest.ScheduleRetry r ->
-                pg.later(host.recovery().settings().retry(r.backfill()), () -> pg.handle(r.event()));
+                tasks.later(host.recovery().settings().retry(r.backfill()), () -> listener.handle(r.event()));
         }
     }
 
     private Runnable later(RecoveryEvent event) {
-        return pg.inThisInterval(() -> pg.handle(event));
+        return tasks.inThisInterval(() -> listener.handle(event));
     }
 
     /** Releases all reservations of a PG that leaves this OSD. */

@@ -6,7 +6,9 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.op.PgObjectRange;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.recovery.AsyncReserver;
 import io.spirula.osd.store.StoreException;
 import java.util.List;
@@ -20,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class PgStatsRecount {
     private static final int BATCH_SIZE = 64;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
     private final AsyncReserver<ShardPgId> reserver;
     /** The next object to count, or null while no count is running. */
     private @Nullable ObjectId next;
@@ -37,8 +41,10 @@ final class PgStatsRecount {
      *
      * @param reserver the OSD's reserver that lets only one PG recount at a time
      */
-    PgStatsRecount(PgContext pg, AsyncReserver<ShardPgId> reserver) {
+    PgStatsRecount(PgMembership pg, PgStorage storage, PgTasks tasks, AsyncReserver<ShardPgId> reserver) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
         this.reserver = reserver;
     }
 
@@ -88,7 +94,7 @@ final class PgStatsRecount {
             ObjectStatSumDelta counted, @Nullable ObjectId end) {}
 
     private void step(ObjectId from) {
-        pg.lookUp(() -> count(from), batch -> {
+        storage.lookUp(() -> count(from), batch -> {
             counted.add(batch.counted);
             next = batch.end;
             proceed();
@@ -100,10 +106,10 @@ final class PgStatsRecount {
         if (then == null) {
             stop();
             if (!uncertain) {
-                pg.statistics().counted(counted);
+                storage.statistics().counted(counted);
             }
         } else {
-            pg.soon(() -> step(then));
+            tasks.soon(() -> step(then));
         }
     }
 
@@ -114,7 +120,7 @@ final class PgStatsRecount {
         for (int most = BATCH_SIZE;
                 end != null && (batch.isEmpty() || end.compareTo(batch.getFirst()) <= 0);
                 most *= 2) {
-            batch = pg.store().list(pg.collection(), from, ObjectId.MAX, most);
+            batch = storage.store().list(storage.collection(), from, ObjectId.MAX, most);
             end = batch.size() < most ? null : batch.getLast().withSnap(0);
         }
         ObjectStatSumDelta sum = new ObjectStatSumDelta();
@@ -131,14 +137,15 @@ final class PgStatsRecount {
         sum.objects++;
         sum.clones += isHead ? 0 : 1;
         try {
-            ObjectInfo info = ObjectInfo.read(pg.store().attribute(pg.collection(), object, ObjectInfo.ATTRIBUTE));
+            ObjectInfo info =
+                    ObjectInfo.read(storage.store().attribute(storage.collection(), object, ObjectInfo.ATTRIBUTE));
             if (info != null) {
                 sum.omaps += info.hasFlag(ObjectInfo.FLAG_OMAP) ? 1 : 0;
                 sum.whiteouts += info.hasFlag(ObjectInfo.FLAG_WHITEOUT) ? 1 : 0;
             }
             if (info != null && isHead) {
                 sum.bytes += info.size();
-                sum.bytes += SnapSet.read(pg.store().attribute(pg.collection(), object, SnapSet.ATTRIBUTE))
+                sum.bytes += SnapSet.read(storage.store().attribute(storage.collection(), object, SnapSet.ATTRIBUTE))
                         .ownBytes();
             }
         } catch (StoreException e) {

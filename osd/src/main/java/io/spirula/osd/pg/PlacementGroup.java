@@ -18,6 +18,7 @@ import io.spirula.osd.client.ReplicaLeaseGranter;
 import io.spirula.osd.client.ReplicaReads;
 import io.spirula.osd.hook.PoolHookSettings;
 import io.spirula.osd.op.ObjectContext;
+import io.spirula.osd.op.ObjectContextCache;
 import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.op.OpEnvironment;
 import io.spirula.osd.op.PoolSnapState;
@@ -25,8 +26,11 @@ import io.spirula.osd.peering.PeeringEffects;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PgOsdMapView;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.pgcore.PgStatsTracker;
+import io.spirula.osd.pgcore.DamagedObjects;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.recovery.MarkUnfoundLost;
 import io.spirula.osd.recovery.RecoveryDriver;
 import io.spirula.osd.recovery.UnfoundListing;
@@ -46,12 +50,13 @@ import org.jspecify.annotations.Nullable;
  * One placement group on this OSD. Connects the PG's parts, passes events to them in the right order, and decides
  * whether the PG serves clients. Ceph: PG.
  */
-public final class PlacementGroup extends PgContext {
+public final class PlacementGroup extends PgMembership implements PgListener {
 
     private final OsdServicesForPg host;
     private final PgPeering peering;
     private final PeeringDriver driver;
-    private final PgStatsTracker statistics;
+    private final PgTasks tasks;
+    private final PgStorage storage;
     private final PgStatsRecount recount;
     private final PgWriteReplicator writes;
     private final RecoveryDriver recovery;
@@ -68,40 +73,45 @@ public final class PlacementGroup extends PgContext {
         super(id, peering, host);
         this.host = host;
         this.peering = peering;
-        driver = new PeeringDriver(this, host, peering);
-        statistics = new PgStatsTracker(this, this::changing);
-        recount = new PgStatsRecount(this, host.recovery().counts());
-        writes = new PgWriteReplicator(this, () -> recovery().proceed());
+        tasks = new PgTasks(this, host);
+        storage = new PgStorage(this, tasks, this, host.store(), () -> environment);
+        driver = new PeeringDriver(this, storage, tasks, host, peering);
+        recount = new PgStatsRecount(this, storage, tasks, host.recovery().counts());
+        writes = new PgWriteReplicator(
+                this, storage, tasks, this, host, () -> recovery().proceed());
         recovery = new RecoveryDriver(
                 this,
+                storage,
+                tasks,
+                this,
+                host,
                 host.recovery(),
                 writes,
                 host.scrubs()::repaired,
                 object -> ops().backoffs().release(object));
-        scrubs = new ScrubDriver(this, host.scrubs(), writes, recovery);
-        trimmer = new SnapTrimmer(this, host.snapTrims(), writes, scrubs, recovery.verifier());
-        WatchTimeoutHandler expiry = new WatchTimeoutHandler(this, writes, scrubs::holds);
+        scrubs = new ScrubDriver(this, storage, tasks, this, host, host.scrubs(), writes, recovery);
+        trimmer = new SnapTrimmer(
+                this, storage, tasks, this, host, host.snapTrims(), writes, scrubs, recovery.verifier());
+        WatchTimeoutHandler expiry = new WatchTimeoutHandler(this, storage.contexts(), tasks, writes, scrubs::holds);
         watches = new PgWatches(host, expiry, host::nextNotifyId);
-        ops = new PgClientOpQueue(this, host, new PgClientOpQueue.PgComponents(writes, watches, recovery, scrubs));
-        replicaReads = new ReplicaReads(this, host);
-        replicaLeases = new ReplicaLeaseGranter(this, writes);
+        ops = new PgClientOpQueue(
+                this,
+                storage,
+                tasks,
+                host,
+                new PgClientOpQueue.PgComponents(writes, watches, recovery, scrubs, () -> hooks));
+        replicaReads = new ReplicaReads(this, storage, tasks, host);
+        replicaLeases = new ReplicaLeaseGranter(this, storage.contexts(), tasks, this, host, writes);
         environment = makeEnvironment();
         hooks = host.hooks().of(pool());
     }
 
-    @Override
-    public PgStatsTracker statistics() {
-        return statistics;
+    public ObjectContextCache contexts() {
+        return storage.contexts();
     }
 
-    @Override
-    public OpEnvironment environment() {
-        return environment;
-    }
-
-    @Override
-    public PoolHookSettings hooks() {
-        return hooks;
+    public DamagedObjects damaged() {
+        return storage.damaged();
     }
 
     private OpEnvironment makeEnvironment() {
@@ -109,7 +119,7 @@ public final class PlacementGroup extends PgContext {
         return new OpEnvironment(
                 host.store(),
                 writes.backend()::read,
-                collection(),
+                storage.collection(),
                 host.clock(),
                 host.random(),
                 host::limits,
@@ -125,7 +135,8 @@ public final class PlacementGroup extends PgContext {
     /**
      * Passes an object's change in statistics to a running recount or scrub, which may have counted the object already.
      */
-    private void changing(ObjectId object, ObjectStatSumDelta delta) {
+    @Override
+    public void changing(ObjectId object, ObjectStatSumDelta delta) {
         recount.changed(object, delta);
         scrubs.changed(object, delta);
     }
@@ -146,7 +157,7 @@ public final class PlacementGroup extends PgContext {
         members().copiesCompared();
         recovery.verifier().release();
         if (wasInDoubt && !members().needsRecovery()) {
-            soon(recount::start);
+            tasks.soon(recount::start);
         }
     }
 
@@ -157,7 +168,7 @@ public final class PlacementGroup extends PgContext {
     }
 
     @Override
-    protected void checkLoaded(ObjectContext loaded, Runnable done) {
+    public void checkLoaded(ObjectContext loaded, Runnable done) {
         recovery.verifier().checkLoaded(loaded, done);
     }
 
@@ -230,7 +241,7 @@ public final class PlacementGroup extends PgContext {
      *     revert in an erasure-coded pool
      */
     public void markUnfoundLost(boolean revert, Consumer<CommandHandlerResult> done) {
-        MarkUnfoundLost.mark(this, recovery, revert, done);
+        MarkUnfoundLost.mark(this, storage, tasks.clock(), this, recovery, revert, done);
     }
 
     /** Returns the latest state transitions, oldest first. */
@@ -337,7 +348,7 @@ public final class PlacementGroup extends PgContext {
         recount.stop();
         watches.connections().forEach(host::shareMap); // so that they reconnect immediately, and not at their next ping
         watches.reset();
-        contexts().clear();
+        storage.contexts().clear();
         if (!isPrimary()) {
             damaged().clear();
         }
@@ -348,7 +359,7 @@ public final class PlacementGroup extends PgContext {
     }
 
     private void activate() {
-        statistics.activated();
+        storage.statistics().activated();
         writes.activated();
         serving(true);
         recovery.activated();
@@ -360,7 +371,7 @@ public final class PlacementGroup extends PgContext {
 
     /** Shuts the PG down on this OSD. The caller removes the stored data, or merges it into another PG. */
     void remove() {
-        end();
+        tasks.end();
         intervalChanged();
         driver.reservations.removed();
         ops.reset(false);

@@ -9,7 +9,6 @@ import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.pglog.PgObjectStatSum;
-import java.util.function.BiConsumer;
 
 /**
  * A PG's statistics of its objects and of clients' operations. The primary updates them with each operation, and the
@@ -17,21 +16,19 @@ import java.util.function.BiConsumer;
  * counted again.
  */
 public final class PgStatsTracker {
-    private final PgContext pg;
-    private final BiConsumer<ObjectId, ObjectStatSumDelta> changing;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgListener listener;
     private PgObjectStatSum counters;
 
     private LastPgStatsReport report = LastPgStatsReport.of(PgStats.EMPTY);
     private Bytes encodedReport = PgFastInfo.encodeReport(PgStats.EMPTY);
 
-    /**
-     * Creates the statistics from the PG's info.
-     *
-     * @param changing called for each object that an operation reads or is about to change
-     */
-    public PgStatsTracker(PgContext pg, BiConsumer<ObjectId, ObjectStatSumDelta> changing) {
+    /** Creates the statistics from the PG's info. */
+    PgStatsTracker(PgMembership pg, PgStorage storage, PgListener listener) {
         this.pg = pg;
-        this.changing = changing;
+        this.storage = storage;
+        this.listener = listener;
         counters = PgObjectStatSum.of(pg.members().info().stats());
     }
 
@@ -43,9 +40,9 @@ public final class PgStatsTracker {
     /** Counts an operation that has read an object or is about to change it. */
     public void count(ObjectId object, ObjectStatSumDelta delta) {
         counters.add(delta);
-        changing.accept(object, delta);
+        listener.changing(object, delta);
         if (delta.objects != 0) {
-            pg.stateChanged();
+            listener.stateChanged();
         }
     }
 
@@ -57,8 +54,8 @@ public final class PgStatsTracker {
     /** Replaces the PG's estimated statistics with recounted ones, and persists them. */
     public void counted(ObjectStatSumDelta all) {
         counters.set(all);
-        pg.submit(transaction -> pg.members().counted(now(), transaction));
-        pg.stateChanged();
+        storage.submit(transaction -> pg.members().counted(now(), transaction));
+        listener.stateChanged();
     }
 
     public PgStats now() {

@@ -8,7 +8,8 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -56,12 +57,12 @@ public record BackfillInterval(SortedMap<ObjectId, EVersion> objects, ObjectId e
      * <p>If both are unknown, returns a placeholder in epoch 0. The placeholder is derived from the object's hash,
      * because the missing set is indexed by version.
      */
-    public static EVersion needed(PgContext pg, ObjectId object) {
+    public static EVersion needed(PgMembership pg, PgStorage storage, ObjectId object) {
         PgLogEntry latest = pg.log().latest(object);
         if (latest != null) {
             return latest.version();
         }
-        EVersion known = of(pg.store(), pg.collection(), object);
+        EVersion known = of(storage.store(), storage.collection(), object);
         return known.equals(EVersion.ZERO) ? new EVersion(0, (object.hash() & 0xffffffffL) + 1) : known;
     }
 

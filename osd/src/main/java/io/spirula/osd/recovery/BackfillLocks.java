@@ -2,7 +2,8 @@ package io.spirula.osd.recovery;
 
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.op.ObjectContextCache;
+import io.spirula.osd.pgcore.PgTasks;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -14,7 +15,8 @@ import java.util.function.Predicate;
  * push could be read before a write and reach the target after that write. Ceph: ObjectContext::get_recovery_read.
  */
 final class BackfillLocks {
-    private final PgContext pg;
+    private final ObjectContextCache contexts;
+    private final PgTasks tasks;
     private final Runnable granted;
     private final TreeSet<ObjectId> awaited = new TreeSet<>();
     private final TreeMap<ObjectId, ObjectContext> held = new TreeMap<>();
@@ -24,8 +26,9 @@ final class BackfillLocks {
      *
      * @param granted runs when a lock is granted that {@link #take} could not grant immediately
      */
-    BackfillLocks(PgContext pg, Runnable granted) {
-        this.pg = pg;
+    BackfillLocks(ObjectContextCache contexts, PgTasks tasks, Runnable granted) {
+        this.contexts = contexts;
+        this.tasks = tasks;
         this.granted = granted;
     }
 
@@ -37,8 +40,8 @@ final class BackfillLocks {
         if (awaited.contains(object)) {
             return false;
         }
-        ObjectContext context = pg.contexts().load(object);
-        Runnable later = pg.inThisInterval(() -> {
+        ObjectContext context = contexts.load(object);
+        Runnable later = tasks.inThisInterval(() -> {
             awaited.remove(object);
             held.put(object, context);
             granted.run();

@@ -5,7 +5,9 @@ import io.spirula.common.message.pg.OsdPgBackfillRemove;
 import io.spirula.common.message.pg.OsdPgScan;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 
@@ -13,13 +15,13 @@ import io.spirula.osd.store.Transaction;
  * The target's side of a backfill: lists the objects of this OSD for the primary, removes objects that the primary does
  * not have, and persists the progress. Source: PrimaryLogPG::do_scan, do_backfill and do_backfill_remove.
  */
-record BackfillTargetHandler(PgContext pg, RecoveryDriver driver) {
+record BackfillTargetHandler(PgMembership pg, PgStorage storage, PgTasks tasks, RecoveryDriver driver) {
     /** Replies to the primary's scan with the objects that this OSD has in the requested range. */
     void scan(OsdPgScan message) {
         int most = driver.resources.settings().scanMax() + 1;
         ObjectId begin = message.begin();
-        pg.lookUp(
-                () -> BackfillInterval.scan(pg.store(), pg.collection(), begin, most),
+        storage.lookUp(
+                () -> BackfillInterval.scan(storage.store(), storage.collection(), begin, most),
                 found -> driver.messages.scan(message.from(), OsdPgScan.DIGEST, begin, found));
     }
 
@@ -28,9 +30,9 @@ record BackfillTargetHandler(PgContext pg, RecoveryDriver driver) {
         Transaction transaction = new Transaction();
         for (ObjectId object : message.objects().keySet()) {
             pg.requireOwn(object);
-            transaction.add(pg.collection(), new ObjectChange.Remove(object));
+            transaction.add(storage.collection(), new ObjectChange.Remove(object));
         }
-        pg.store().submit(transaction, () -> {});
+        storage.store().submit(transaction, () -> {});
     }
 
     /**
@@ -39,7 +41,7 @@ record BackfillTargetHandler(PgContext pg, RecoveryDriver driver) {
     void progressed(PgShard primary, OsdPgBackfill message) {
         Transaction transaction = new Transaction();
         pg.members().backfilledLocally(message.lastBackfill(), message.stats(), transaction);
-        pg.store().submit(transaction, pg.inThisInterval(() -> {
+        storage.store().submit(transaction, tasks.inThisInterval(() -> {
             if (message.op() == OsdPgBackfill.FINISH) {
                 driver.messages.position(primary, OsdPgBackfill.FINISH_ACK, message.lastBackfill());
             }

@@ -2,7 +2,7 @@ package io.spirula.osd.recovery;
 
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgStorage;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -10,15 +10,15 @@ import java.util.function.Supplier;
  * Restores the sharing of equal data among an object's clones after backfill and repair, which copy each clone as a
  * whole.
  */
-record CloneExtentSharing(PgContext pg) {
+record CloneExtentSharing(PgStorage storage) {
     /**
      * Shares equal extents between a recovered head or clone and its neighbors in the snap set. A clone that arrives
      * before its head is handled when the head arrives.
      */
     void arrived(ObjectId object) {
         ObjectId head = object.withSnap(ObjectId.HEAD);
-        Supplier<SnapSet> read = () -> SnapSet.read(pg.readableAttribute(head, SnapSet.ATTRIBUTE));
-        pg.store().lookUp(read, clones -> share(object, head, clones));
+        Supplier<SnapSet> read = () -> SnapSet.read(storage.readableAttribute(head, SnapSet.ATTRIBUTE));
+        storage.store().lookUp(read, clones -> share(object, head, clones));
     }
 
     private void share(ObjectId arrived, ObjectId head, SnapSet snapSet) {
@@ -27,7 +27,7 @@ record CloneExtentSharing(PgContext pg) {
             ObjectId clone = head.withSnap(clones.get(i));
             ObjectId newer = i + 1 < clones.size() ? head.withSnap(clones.get(i + 1)) : head;
             if (arrived.equals(head) || arrived.equals(clone) || arrived.equals(newer)) {
-                pg.store().share(pg.collection(), newer, clone, snapSet.overlapOf(clones.get(i)));
+                storage.store().share(storage.collection(), newer, clone, snapSet.overlapOf(clones.get(i)));
             }
         }
     }

@@ -5,7 +5,9 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import java.util.Optional;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * or pulled from another OSD, becomes the version that the log demands. Source: PrimaryLogPG::recover_primary and
  * on_local_recover.
  */
-record LostObjectRevert(PgContext pg, RecoveryDriver driver) {
+record LostObjectRevert(PgMembership pg, PgStorage storage, PgTasks tasks, RecoveryDriver driver) {
     /**
      * Returns the change that sets the version in a stored object's info to {@code later}, without touching its data.
      */
@@ -37,20 +39,21 @@ record LostObjectRevert(PgContext pg, RecoveryDriver driver) {
         }
         EVersion need = item.need();
         driver.writes.whenDurable(
-                need, () -> pg.lookUp(() -> stored(object), info -> goBack(plan, object, to, need, info.orElse(null))));
+                need,
+                () -> storage.lookUp(() -> stored(object), info -> goBack(plan, object, to, need, info.orElse(null))));
     }
 
     private void goBack(RecoveryPlan plan, ObjectId object, EVersion to, EVersion need, @Nullable ObjectInfo info) {
         Transaction transaction = new Transaction();
         boolean isHere = info != null && info.version().equals(to);
         if (info != null && isHere) {
-            transaction.add(pg.collection(), restamp(info, need));
+            transaction.add(storage.collection(), restamp(info, need));
             plan.pulled(object, need, transaction);
         } else {
             pg.members().markMissingLocally(object, need, transaction);
             plan.pullFailed(pg.self(), object);
         }
-        pg.store().submit(transaction, pg.inThisInterval(() -> {
+        storage.store().submit(transaction, tasks.inThisInterval(() -> {
             if (isHere) {
                 driver.awaited.wake(object);
             }
@@ -62,6 +65,6 @@ record LostObjectRevert(PgContext pg, RecoveryDriver driver) {
     }
 
     private Optional<ObjectInfo> stored(ObjectId object) {
-        return Optional.ofNullable(ObjectInfo.read(pg.readableAttribute(object, ObjectInfo.ATTRIBUTE)));
+        return Optional.ofNullable(ObjectInfo.read(storage.readableAttribute(object, ObjectInfo.ATTRIBUTE)));
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.osd.recovery;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.pg.CleanRegions;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgMissing;
@@ -14,7 +15,9 @@ import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.peering.RecoveryEvent;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.store.ObjectChange;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -29,7 +32,10 @@ import java.util.function.Consumer;
 public final class MarkUnfoundLost {
     private static final int MAX_IN_FLIGHT = 64;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final Clock clock;
+    private final PgListener listener;
     private final RecoveryDriver recovery;
     private final boolean revert;
     private final ArrayDeque<ObjectId> left;
@@ -38,13 +44,19 @@ public final class MarkUnfoundLost {
     private int inFlight;
 
     private MarkUnfoundLost(
-            PgContext pg,
+            PgMembership pg,
+            PgStorage storage,
+            Clock clock,
+            PgListener listener,
             RecoveryDriver recovery,
             boolean revert,
             List<ObjectId> unfound,
             Consumer<CommandHandlerResult> done) {
 
         this.pg = pg;
+        this.storage = storage;
+        this.clock = clock;
+        this.listener = listener;
         this.recovery = recovery;
         this.revert = revert;
         this.done = done;
@@ -60,7 +72,13 @@ public final class MarkUnfoundLost {
      *     erasure-coded pool
      */
     public static void mark(
-            PgContext pg, RecoveryDriver recovery, boolean revert, Consumer<CommandHandlerResult> done) {
+            PgMembership pg,
+            PgStorage storage,
+            Clock clock,
+            PgListener listener,
+            RecoveryDriver recovery,
+            boolean revert,
+            Consumer<CommandHandlerResult> done) {
         List<ObjectId> unfound = pg.isServing() ? pg.members().unfound().objects() : List.of();
         if (unfound.isEmpty()) {
             done.accept(CommandHandlerResult.text(
@@ -76,7 +94,7 @@ public final class MarkUnfoundLost {
                     "pg has " + unfound.size()
                             + " unfound objects but we haven't probed all sources, not marking lost");
         }
-        new MarkUnfoundLost(pg, recovery, revert, unfound, done).proceed();
+        new MarkUnfoundLost(pg, storage, clock, listener, recovery, revert, unfound, done).proceed();
     }
 
     private void proceed() {
@@ -85,7 +103,7 @@ public final class MarkUnfoundLost {
         }
         if (inFlight == 0 && left.isEmpty()) {
             done.accept(CommandHandlerResult.text("pg has " + all + " objects unfound and apparently lost marking"));
-            pg.handle(new RecoveryEvent.DoRecovery());
+            listener.handle(new RecoveryEvent.DoRecovery());
         }
     }
 
@@ -98,14 +116,14 @@ public final class MarkUnfoundLost {
         EVersion to = revert ? members.unfound().newestAvailable(object) : EVersion.ZERO;
         boolean goesBack = !to.equals(EVersion.ZERO);
         inFlight++;
-        pg.statistics().markEstimated();
+        storage.statistics().markEstimated();
         PgLogEntry entry = entry(object, item, pg.nextVersion(), to);
         recovery.writes.write(List.of(new LogEntryWithChanges(entry, goesBack ? List.of() : deleted(object))), () -> {
             inFlight--;
             proceed();
         });
         if (!goesBack) {
-            pg.contexts().changed(object);
+            storage.contexts().changed(object);
             recovery.settled(object);
         }
     }
@@ -113,7 +131,7 @@ public final class MarkUnfoundLost {
     private List<ObjectChange> deleted(ObjectId object) {
         ObjectStatSumDelta delta = new ObjectStatSumDelta();
         delta.objects = -1;
-        pg.statistics().count(object, delta);
+        storage.statistics().count(object, delta);
         return List.of(new ObjectChange.Remove(object));
     }
 
@@ -125,7 +143,7 @@ public final class MarkUnfoundLost {
                 item.need(),
                 to,
                 ReqId.NONE,
-                pg.osd().clock().now(),
+                clock.now(),
                 Bytes.EMPTY,
                 0,
                 PgLogEntry.NO_ROLLBACK,

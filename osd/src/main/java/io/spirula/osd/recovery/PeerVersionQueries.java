@@ -7,7 +7,8 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.store.StoreException;
 import java.util.Map;
 import java.util.Objects;
@@ -20,12 +21,14 @@ final class PeerVersionQueries {
     /** The number of objects in the answer to a query for a range. */
     static final int PAGE_OBJECTS = 128;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
     private final Map<Long, Consumer<BackfillInterval>> inFlight = new TreeMap<>();
     private long lastTid;
 
-    PeerVersionQueries(PgContext pg) {
+    PeerVersionQueries(PgMembership pg, PgStorage storage) {
         this.pg = pg;
+        this.storage = storage;
     }
 
     /** Drops all queries, because the interval has ended. That also happens when a member goes down. */
@@ -59,7 +62,7 @@ final class PeerVersionQueries {
         Decoder in = new Decoder(message.objects());
         long tid = in.u64();
         if (message.op() == OsdPgScan.GET_VERSIONS) {
-            pg.lookUp(() -> stored(message.begin(), message.end()), found -> {
+            storage.lookUp(() -> stored(message.begin(), message.end()), found -> {
                 Encoder reply = new Encoder().u64(tid).bytes(found.encoded());
                 send(message.from(), OsdPgScan.VERSIONS, message.begin(), found.end(), reply);
             });
@@ -74,13 +77,13 @@ final class PeerVersionQueries {
 
     private BackfillInterval stored(ObjectId begin, ObjectId end) {
         if (!begin.equals(end)) {
-            return BackfillInterval.scan(pg.store(), pg.collection(), begin, PAGE_OBJECTS);
+            return BackfillInterval.scan(storage.store(), storage.collection(), begin, PAGE_OBJECTS);
         }
         TreeMap<ObjectId, EVersion> one = new TreeMap<>();
-        if (StoreException.unlessFailed(() -> pg.store().size(pg.collection(), begin))
+        if (StoreException.unlessFailed(() -> storage.store().size(storage.collection(), begin))
                         .orElse(0L)
                 >= 0) {
-            one.put(begin, BackfillInterval.of(pg.store(), pg.collection(), begin));
+            one.put(begin, BackfillInterval.of(storage.store(), storage.collection(), begin));
         }
         return new BackfillInterval(one, end);
     }

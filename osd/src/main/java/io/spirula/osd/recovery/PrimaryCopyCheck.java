@@ -6,7 +6,10 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.queue.HedgedReadPolicy;
 import io.spirula.osd.store.ObjectChange;
 import java.util.ArrayDeque;
@@ -26,7 +29,11 @@ import java.util.TreeMap;
  * version are then marked as missing. No copy is ever removed because others lack the object.
  */
 final class PrimaryCopyCheck {
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final HedgedReadPolicy hedging;
     private final PeerVersionQueries queries;
     private final ObjectContext loaded;
     private final ObjectId object;
@@ -40,8 +47,20 @@ final class PrimaryCopyCheck {
     private boolean over;
 
     /** @param done runs when the stale copies are marked as missing, but not if the interval ends before */
-    PrimaryCopyCheck(PgContext pg, PeerVersionQueries queries, ObjectContext loaded, Runnable done) {
+    PrimaryCopyCheck(
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            HedgedReadPolicy hedging,
+            PeerVersionQueries queries,
+            ObjectContext loaded,
+            Runnable done) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.hedging = hedging;
         this.queries = queries;
         this.done = done;
         this.loaded = loaded;
@@ -54,18 +73,17 @@ final class PrimaryCopyCheck {
         if (latest != null) {
             if (latest.isDelete() && !own.equals(EVersion.ZERO)) {
                 pg.logError("removing the leftover copy of the deleted object " + object);
-                pg.submit(transaction -> transaction.add(pg.collection(), new ObjectChange.Remove(object)));
-                pg.contexts().changed(object);
+                storage.submit(transaction -> transaction.add(storage.collection(), new ObjectChange.Remove(object)));
+                storage.contexts().changed(object);
             } else if (own.compareTo(pg.log().versionOf(object)) < 0) {
-                pg.reportStaleCopy(pg.self(), object, latest.version());
-                pg.soon(done); // a request looks at the missing set again only if it has waited for the lock
+                listener.reportStaleCopy(pg.self(), object, latest.version());
+                tasks.soon(done); // a request looks at the missing set again only if it has waited for the lock
                 return;
             }
             done.run();
             return;
         }
         versions.put(pg.self(), own);
-        HedgedReadPolicy hedging = pg.osd().hedging();
         pg.members().having(object).stream()
                 .filter(member ->
                         !member.equals(pg.self()) && pg.members().participants().contains(member))
@@ -76,12 +94,12 @@ final class PrimaryCopyCheck {
         if (awaited == 0) {
             end();
         } else if (!notAsked.isEmpty()) {
-            pg.later(hedging.usual(), () -> ask(Integer.MAX_VALUE));
+            tasks.later(hedging.usual(), () -> ask(Integer.MAX_VALUE));
         }
     }
 
     /** Returns the number of other members that must agree with the primary. */
-    static int witnessesNeeded(PgContext pg) {
+    static int witnessesNeeded(PgMembership pg) {
         return pg.map().redundancy() instanceof StripeLayout layout
                 ? layout.shards() - layout.dataShards().size()
                 : 1;
@@ -137,7 +155,7 @@ final class PrimaryCopyCheck {
             // Recovery could revive a deleted object, and a removal could destroy the last copy of a lost one.
             pg.logError("most members lack " + object + ", which may have been deleted");
             loaded.dispute();
-            pg.damaged().add(object);
+            storage.damaged().add(object);
         } else if (!isLeftover) {
             if (isReplicated
                     && !newest.equals(EVersion.ZERO)
@@ -146,7 +164,7 @@ final class PrimaryCopyCheck {
             }
             versions.forEach((member, version) -> {
                 if (!version.equals(newest)) {
-                    pg.reportStaleCopy(member, object, newest);
+                    listener.reportStaleCopy(member, object, newest);
                 }
             });
         }

@@ -8,7 +8,11 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.peering.PgPeeringView;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
+import io.spirula.osd.queue.HedgedReadPolicy;
 import io.spirula.osd.queue.WorkClass;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +44,11 @@ public final class PrimaryCopyVerifier {
 
     private record Waiter(ObjectId end, Runnable task) {}
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final HedgedReadPolicy hedging;
     private final AsyncReserver<ShardPgId> reserver;
     private final PeerVersionQueries queries;
 
@@ -61,10 +69,20 @@ public final class PrimaryCopyVerifier {
     private boolean granted;
     private boolean busy;
 
-    PrimaryCopyVerifier(PgContext pg, AsyncReserver<ShardPgId> reserver) {
+    PrimaryCopyVerifier(
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            HedgedReadPolicy hedging,
+            AsyncReserver<ShardPgId> reserver) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.hedging = hedging;
         this.reserver = reserver;
-        queries = new PeerVersionQueries(pg);
+        queries = new PeerVersionQueries(pg, storage);
     }
 
     /** Starts the background comparison, because the PG has become active. */
@@ -120,7 +138,7 @@ public final class PrimaryCopyVerifier {
             done.run();
             return;
         }
-        new PrimaryCopyCheck(pg, queries, loaded, () -> {
+        new PrimaryCopyCheck(pg, storage, tasks, listener, hedging, queries, loaded, () -> {
                     if (loaded.isDisputed()) {
                         disputed.add(object);
                     } else {
@@ -141,7 +159,7 @@ public final class PrimaryCopyVerifier {
     private void confirmed(ObjectId object) {
         boolean wasDisputed = disputed.remove(object);
         if (suspects.remove(object) || wasDisputed) {
-            pg.soon(this::proceed);
+            tasks.soon(this::proceed);
         }
     }
 
@@ -189,13 +207,13 @@ public final class PrimaryCopyVerifier {
         List<Waiter> ready =
                 waiters.stream().filter(one -> one.end.compareTo(reached) <= 0).toList();
         waiters.removeAll(ready);
-        ready.forEach(one -> pg.soon(one.task));
+        ready.forEach(one -> tasks.soon(one.task));
         if (busy || !pg.members().mayHaveStaleCopies()) {
             return;
         }
         if (!waiters.isEmpty()) {
             busy = true;
-            pg.soon(suspects.isEmpty() ? this::comparePage : checking(suspects.first()));
+            tasks.soon(suspects.isEmpty() ? this::comparePage : checking(suspects.first()));
         } else if (next.max() || disputed.size() >= SUSPECTS_MAX) {
             release();
             if (next.max() && suspects.isEmpty() && disputed.isEmpty()) {
@@ -204,7 +222,7 @@ public final class PrimaryCopyVerifier {
         } else if (granted) {
             busy = true;
             Runnable step = suspects.size() >= SUSPECTS_MAX ? checking(suspects.first()) : this::comparePage;
-            pg.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, PAGE_BYTES, pg.inThisInterval(step));
+            tasks.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, PAGE_BYTES, tasks.inThisInterval(step));
         }
     }
 
@@ -213,15 +231,15 @@ public final class PrimaryCopyVerifier {
         boolean hasAll =
                 pg.members().isFullSize() && pg.members().backfillTargets().isEmpty();
         if (hasAll || witnesses().size() == PrimaryCopyCheck.witnessesNeeded(pg)) {
-            pg.copiesCompared();
+            listener.copiesCompared();
         }
     }
 
     /** Returns a task that checks an object by loading it. */
     private Runnable checking(ObjectId suspect) {
         return () -> {
-            ObjectContext context = pg.contexts().load(suspect);
-            pg.whenLocked(context, () -> {
+            ObjectContext context = storage.contexts().load(suspect);
+            tasks.whenLocked(context, () -> {
                 suspects.remove(suspect);
                 busy = false;
                 context.release();
@@ -243,8 +261,9 @@ public final class PrimaryCopyVerifier {
             }
         };
         witnesses.forEach(member -> queries.page(member, begin, page -> listed.accept(member, page)));
-        pg.lookUp(
-                () -> BackfillInterval.scan(pg.store(), pg.collection(), begin, PeerVersionQueries.PAGE_OBJECTS),
+        storage.lookUp(
+                () -> BackfillInterval.scan(
+                        storage.store(), storage.collection(), begin, PeerVersionQueries.PAGE_OBJECTS),
                 page -> listed.accept(pg.self(), page));
     }
 

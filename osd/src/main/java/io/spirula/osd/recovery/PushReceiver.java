@@ -17,7 +17,11 @@ import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.peering.ReplicaState;
 import io.spirula.osd.pgcore.OsdFullState;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
@@ -50,23 +54,38 @@ final class PushReceiver {
         static final LocalCopies NONE = new LocalCopies(Set.of(), Map.of());
     }
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final OsdServices osd;
     private final RecoveryDriver driver;
     private final Runnable repaired;
     private final PushedObjectWriter recovering;
     private final CloneExtentSharing sharing;
 
-    PushReceiver(PgContext pg, RecoveryDriver driver, Runnable repaired) {
+    PushReceiver(
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            OsdServices osd,
+            RecoveryDriver driver,
+            Runnable repaired) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.osd = osd;
         this.repaired = repaired;
         this.driver = driver;
-        recovering = new PushedObjectWriter(pg.collection());
-        sharing = new CloneExtentSharing(pg);
+        recovering = new PushedObjectWriter(storage.collection());
+        sharing = new CloneExtentSharing(storage);
     }
 
     /** Removes partly received objects, because the PG's interval has ended. */
     void reset() {
-        pg.submit(recovering::clear);
+        storage.submit(recovering::clear);
     }
 
     private PgPeeringView members() {
@@ -112,11 +131,12 @@ final class PushReceiver {
         int interval = pg.interval();
         Runnable submitted = driver.space.claim(pushes);
         pushes.forEach(push -> PooledBuffer.retain(push.data()));
-        Supplier<LocalCopies> check = () ->
-                pg.isStillIn(interval) ? new LocalCopies(basesHere(pushes), divergentHere(pushes)) : LocalCopies.NONE;
+        Supplier<LocalCopies> check = () -> tasks.isStillIn(interval)
+                ? new LocalCopies(basesHere(pushes), divergentHere(pushes))
+                : LocalCopies.NONE;
         BiConsumer<ObjectStore.StagedWrites, LocalCopies> checked = (staged, here) -> {
             try (staged) {
-                if (pg.isStillIn(interval)) {
+                if (tasks.isStillIn(interval)) {
                     ready.accept(staged, here);
                 }
             } finally {
@@ -124,11 +144,11 @@ final class PushReceiver {
                 pushes.forEach(push -> PooledBuffer.release(push.data()));
             }
         };
-        pg.store().stage(writes, staged -> pg.store().lookUp(check, here -> checked.accept(staged, here)));
+        storage.store().stage(writes, staged -> storage.store().lookUp(check, here -> checked.accept(staged, here)));
     }
 
     private Set<IncrementalPushBase> basesHere(List<PushOp> pushes) {
-        PushBaseSelector bases = new PushBaseSelector(pg.store(), pg.collection());
+        PushBaseSelector bases = new PushBaseSelector(storage.store(), storage.collection());
         Set<IncrementalPushBase> here = new HashSet<>();
         for (PushOp push : pushes) {
             IncrementalPushBase base = push.base();
@@ -143,7 +163,7 @@ final class PushReceiver {
     private Map<ObjectId, EVersion> divergentHere(List<PushOp> pushes) {
         Map<ObjectId, EVersion> divergent = new HashMap<>();
         for (PushOp push : members().info().isIncomplete() ? pushes : List.<PushOp>of()) {
-            EVersion stored = BackfillInterval.of(pg.store(), pg.collection(), push.object());
+            EVersion stored = BackfillInterval.of(storage.store(), storage.collection(), push.object());
             if (stored.compareTo(push.version()) > 0) {
                 divergent.put(push.object(), stored);
             }
@@ -166,9 +186,9 @@ final class PushReceiver {
 
     /** Submits the transaction that stores pushes, and retains their network buffers until it is committed. */
     private void submit(List<PushOp> pushes, Transaction transaction, Runnable durable) {
-        Runnable then = pg.inThisInterval(durable);
+        Runnable then = tasks.inThisInterval(durable);
         pushes.forEach(push -> PooledBuffer.retain(push.data()));
-        pg.store().submit(transaction, () -> {
+        storage.store().submit(transaction, () -> {
             pushes.forEach(push -> PooledBuffer.release(push.data()));
             then.run();
         });
@@ -188,8 +208,8 @@ final class PushReceiver {
         }
         if (pg.state() instanceof ReplicaState.RepRecovering s
                 && s.backfill()
-                && pg.osd().fullness().compareTo(OsdFullState.BACKFILLFULL) >= 0) {
-            pg.handle(new RecoveryEvent.TooFull());
+                && osd.fullness().compareTo(OsdFullState.BACKFILLFULL) >= 0) {
+            listener.handle(new RecoveryEvent.TooFull());
         }
     }
 
@@ -218,7 +238,7 @@ final class PushReceiver {
 
     /** Stores the objects that a replica receives from its primary. */
     private void takePushed(OsdPgPush message, ObjectStore.StagedWrites staged, LocalCopies here) {
-        Transaction transaction = new Transaction().use(staged).follow(pg.collection());
+        Transaction transaction = new Transaction().use(staged).follow(storage.collection());
         List<PushReplyOp> replies = new ArrayList<>();
         List<ObjectId> whole = new ArrayList<>();
         for (PushOp push : message.pushes()) {
@@ -308,7 +328,7 @@ final class PushReceiver {
             case WHOLE -> {
                 RecoveryInfo copied = push.recoveryInfo();
                 if (goesBack) {
-                    transaction.add(pg.collection(), LostObjectRevert.restamp(copied.info(), missing.need()));
+                    transaction.add(storage.collection(), LostObjectRevert.restamp(copied.info(), missing.need()));
                 }
                 if (driver.isRepairing()) {
                     repaired.run();
@@ -342,6 +362,6 @@ final class PushReceiver {
     void nowReadable(ObjectId object) {
         driver.awaited.foundGood(object);
         driver.verifier().written(object);
-        pg.contexts().changed(object);
+        storage.contexts().changed(object);
     }
 }

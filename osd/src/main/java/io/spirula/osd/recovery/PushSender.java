@@ -9,7 +9,9 @@ import io.spirula.common.pg.PushOp;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReader;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
@@ -55,14 +57,18 @@ final class PushSender {
         }
     }
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
     private final RecoveryDriver driver;
     private final TreeMap<ObjectId, TreeMap<PgShard, InFlightPush>> inFlight = new TreeMap<>();
     /** The pushes that wait in the op queue. An object may have one for each peer. */
     private final TreeMap<ObjectId, List<Runnable>> queued = new TreeMap<>();
 
-    PushSender(PgContext pg, RecoveryDriver driver) {
+    PushSender(PgMembership pg, PgStorage storage, PgTasks tasks, RecoveryDriver driver) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
         this.driver = driver;
     }
 
@@ -102,14 +108,14 @@ final class PushSender {
      */
     private void enqueue(ObjectId object, Runnable push) {
         Supplier<Optional<Long>> read =
-                () -> StoreException.unlessFailed(() -> pg.store().size(pg.collection(), object));
-        pg.store().lookUp(read, size -> enqueue(object, push, Math.max(0, size.orElse(0L))));
+                () -> StoreException.unlessFailed(() -> storage.store().size(storage.collection(), object));
+        storage.store().lookUp(read, size -> enqueue(object, push, Math.max(0, size.orElse(0L))));
     }
 
     private void enqueue(ObjectId object, Runnable push, long size) {
         long bytes = Math.min(size, driver.resources.settings().maxChunk());
         WorkClass kind = driver.awaited.contains(object) ? WorkClass.CLIENT : WorkClass.BACKGROUND_RECOVERY;
-        pg.enqueue(kind, bytes, pg.inThisInterval(() -> {
+        tasks.enqueue(kind, bytes, tasks.inThisInterval(() -> {
             if (removeQueued(object, push)) {
                 push.run();
             }
@@ -168,7 +174,14 @@ final class PushSender {
                     PooledBuffer.release(piece.data());
                 };
                 PushBuilder.read(
-                        pg.store(), pg.collection(), object, version, reached.target(), limits(), toAll, failed);
+                        storage.store(),
+                        storage.collection(),
+                        object,
+                        version,
+                        reached.target(),
+                        limits(),
+                        toAll,
+                        failed);
             } else {
                 new EcShardPushBuilder(shards, to, object, reached.target().reached(), limits().bytes(), read, failed)
                         .read();
@@ -184,7 +197,7 @@ final class PushSender {
 
     private void send(PgShard member, ObjectId object, PushOp piece, InFlightPush reached) {
         inFlight.computeIfAbsent(object, o -> new TreeMap<>())
-                .put(member, reached.plus(piece, pg.osd().clock().nanoTime()));
+                .put(member, reached.plus(piece, tasks.clock().nanoTime()));
         if (member.equals(pg.self())) {
             driver.incoming.restored(piece, () -> {
                 arrived(member, object, false);
@@ -230,7 +243,7 @@ final class PushSender {
 
     /** Pushes the next chunk of an object, after a pause unless a client waits for the object. */
     private void pushNextChunk(PgShard to, ObjectId object, InFlightPush sent) {
-        Runnable next = pg.inThisInterval(() -> {
+        Runnable next = tasks.inThisInterval(() -> {
             TreeMap<PgShard, InFlightPush> targets = inFlight.get(object);
             if (targets != null && sent.equals(targets.get(to))) {
                 push(Map.of(sent, List.of(to)), object, sent.version());
@@ -259,7 +272,7 @@ final class PushSender {
             EVersion need = pull.recoveryInfo().version();
             PushBuilder.PushReceiverState target =
                     new PushBuilder.PushReceiverState(pull.progress(), pull.missing(), pull.base());
-            PushBuilder.read(pg.store(), pg.collection(), object, need, target, limits, reply, why -> {
+            PushBuilder.read(storage.store(), storage.collection(), object, need, target, limits, reply, why -> {
                 LOG.error("{}: can't read {} to push it to osd.{}: {}", pg, object, from.osd(), why.getMessage());
                 reply.accept(PushBuilder.nothing(object));
             });

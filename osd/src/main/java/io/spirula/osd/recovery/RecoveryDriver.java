@@ -28,7 +28,11 @@ import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.peering.RecoveryState;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,7 +46,11 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
     private static final BackfillInterval NO_OBJECTS = new BackfillInterval(new TreeMap<>(), ObjectId.MIN);
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final OsdServices osd;
     final RecoveryResources resources;
     final PgWriteReplicator writes;
     final RecoveryWaitList awaited;
@@ -65,23 +73,31 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
      * @param available called with each object whose waiting operations may continue
      */
     public RecoveryDriver(
-            PgContext pg,
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            OsdServices osd,
             RecoveryResources resources,
             PgWriteReplicator writes,
             Runnable repaired,
             Consumer<ObjectId> available) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.osd = osd;
         this.resources = resources;
         this.writes = writes;
-        awaited = new RecoveryWaitList(pg, available);
-        messages = new RecoveryMessageBatcher(pg, this);
-        locks = new BackfillLocks(pg, this::proceed);
-        space = new RecoverySpaceThrottle(pg);
-        incoming = new PushReceiver(pg, this, repaired);
-        outgoing = new PushSender(pg, this);
-        target = new BackfillTargetHandler(pg, this);
-        reversion = new LostObjectRevert(pg, this);
-        verifier = new PrimaryCopyVerifier(pg, resources.counts());
+        awaited = new RecoveryWaitList(pg, storage.damaged(), available);
+        messages = new RecoveryMessageBatcher(pg, tasks, this);
+        locks = new BackfillLocks(storage.contexts(), tasks, this::proceed);
+        space = new RecoverySpaceThrottle(pg, tasks, listener, osd);
+        incoming = new PushReceiver(pg, storage, tasks, listener, osd, this, repaired);
+        outgoing = new PushSender(pg, storage, tasks, this);
+        target = new BackfillTargetHandler(pg, storage, tasks, this);
+        reversion = new LostObjectRevert(pg, storage, tasks, this);
+        verifier = new PrimaryCopyVerifier(pg, storage, tasks, listener, osd.hedging(), resources.counts());
     }
 
     public PrimaryCopyVerifier verifier() {
@@ -122,9 +138,10 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
 
     private @Nullable RecoveryPlan plan() {
         if (plan == null && pg.state() instanceof PeeringState.Active) {
-            Runnable again = pg.inThisInterval(this::proceed);
+            Runnable again = tasks.inThisInterval(this::proceed);
             plan = new RecoveryPlan(
-                    members(), new RecoveryPlan.PlanDependencies(pg.store(), resources::settings, locks::take, again));
+                    members(),
+                    new RecoveryPlan.PlanDependencies(storage.store(), resources::settings, locks::take, again));
         }
         return plan;
     }
@@ -154,7 +171,7 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
             if (current != null) {
                 current.prioritize(object);
                 outgoing.prioritize(object);
-                pg.soon(this::proceed);
+                tasks.soon(this::proceed);
             }
         }
         return wait;
@@ -207,10 +224,10 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
             return;
         }
         if (pg.state() instanceof RecoveryState.Recovering && now.isRecovered()) {
-            pg.handle(new RecoveryEvent.AllReplicasRecovered());
+            listener.handle(new RecoveryEvent.AllReplicasRecovered());
         } else if (pg.state() instanceof RecoveryState.Backfilling && now.isRecovered() && now.isBackfilled()) {
-            pg.handle(new RecoveryEvent.Backfilled());
-        } else if (!pg.osd().map().has(OsdMapFlag.NORECOVER)) {
+            listener.handle(new RecoveryEvent.Backfilled());
+        } else if (!osd.map().has(OsdMapFlag.NORECOVER)) {
             resources.throttle().enqueue(this);
         } else {
             locks.releaseAllBut(now::isInFlight);
@@ -220,11 +237,11 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
     @Override
     public long start(int most) {
         RecoveryPlan now = plan;
-        if (now == null || !isRecovering() || pg.osd().map().has(OsdMapFlag.NORECOVER)) {
+        if (now == null || !isRecovering() || osd.map().has(OsdMapFlag.NORECOVER)) {
             return 0;
         }
         if (pg.state() instanceof RecoveryState.Recovering && space.isAnyMemberFull()) {
-            pg.handle(new RecoveryEvent.TooFull());
+            listener.handle(new RecoveryEvent.TooFull());
             return 0;
         }
         boolean backfill = pg.state() instanceof RecoveryState.Backfilling && mayBackfill();
@@ -236,8 +253,8 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
             resources.throttle().enqueue(this);
         } else if (steps.isEmpty() && now.isStuck()) {
             now.rescanMissing();
-            pg.handle(new RecoveryEvent.Unfound());
-            pg.soon(awaited::failBadObjects);
+            listener.handle(new RecoveryEvent.Unfound());
+            tasks.soon(awaited::failBadObjects);
         }
         return steps.stream().mapToLong(this::estimatedBytes).sum();
     }
@@ -298,7 +315,7 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
 
     /** Returns whether the OSD map's flags permit backfill. Source: PrimaryLogPG::start_recovery_ops. */
     private boolean mayBackfill() {
-        OsdMap map = pg.osd().map();
+        OsdMap map = osd.map();
         return !map.has(OsdMapFlag.NOBACKFILL)
                 && (!map.has(OsdMapFlag.NOREBALANCE) || (pg.stateBits() & PgState.DEGRADED) != 0);
     }
@@ -306,9 +323,9 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
     /** Handles a new OSD map: pulls from OSDs that went down are retried from other sources. */
     public void mapAdvanced() {
         if (plan != null) {
-            plan.sourcesGone(pg.osd().map()::isUp);
+            plan.sourcesGone(osd.map()::isUp);
             if ((pg.stateBits() & (PgState.RECOVERY_UNFOUND | PgState.BACKFILL_UNFOUND)) != 0) {
-                pg.soon(awaited::failBadObjects); // the last absent OSD may have been declared lost
+                tasks.soon(awaited::failBadObjects); // the last absent OSD may have been declared lost
             }
         }
     }
@@ -356,7 +373,7 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
         if (members().isReplicated() || !pg.isServing() || version.equals(EVersion.MAX) || writes.isDurable(version)) {
             task.run();
         } else {
-            writes.whenDurable(version, pg.inThisInterval(task));
+            writes.whenDurable(version, tasks.inThisInterval(task));
         }
     }
 
@@ -388,14 +405,14 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
         }
         if (!members().isReplicated()) {
             current.pushFailed(object); // the shards that could not be read were reported
-            pg.soon(() -> awaited.sourceIsBad(object));
-            pg.soon(this::proceed);
+            tasks.soon(() -> awaited.sourceIsBad(object));
+            tasks.soon(this::proceed);
             return;
         }
         EVersion needed = version.equals(EVersion.MAX) || members().log().latest(object) != null
-                ? BackfillInterval.needed(pg, object)
+                ? BackfillInterval.needed(pg, storage, object)
                 : version;
-        pg.submit(transaction -> current.unreadableHere(object, needed, transaction));
+        storage.submit(transaction -> current.unreadableHere(object, needed, transaction));
         proceed();
     }
 
@@ -410,7 +427,7 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
             locks.release(object);
         }
         members().countRecovered(bytes, keys);
-        pg.damaged().remove(object);
+        storage.damaged().remove(object);
         if (repairing) {
             members().countRepaired();
         }

@@ -11,7 +11,8 @@ import io.spirula.common.pg.PullOp;
 import io.spirula.common.pg.PushOp;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.store.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +26,16 @@ import java.util.function.ToLongFunction;
  * push for which a client waits is sent immediately, with client priority. Ceph: RPGHandle, PGBackend's send_pushes.
  */
 final class RecoveryMessageBatcher {
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgTasks tasks;
     private final RecoveryDriver driver;
     private final TreeMap<PgShard, List<PullOp>> pulls = new TreeMap<>();
     private final TreeMap<PgShard, List<PushOp>> pushes = new TreeMap<>();
     private boolean scheduled;
 
-    RecoveryMessageBatcher(PgContext pg, RecoveryDriver driver) {
+    RecoveryMessageBatcher(PgMembership pg, PgTasks tasks, RecoveryDriver driver) {
         this.pg = pg;
+        this.tasks = tasks;
         this.driver = driver;
     }
 
@@ -80,7 +83,7 @@ final class RecoveryMessageBatcher {
     private void soon() {
         if (!scheduled) {
             scheduled = true;
-            pg.soon(this::flush);
+            tasks.soon(this::flush);
         }
     }
 

@@ -7,7 +7,10 @@ import io.spirula.common.message.pg.OsdPgPush;
 import io.spirula.common.pg.PushOp;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.pgcore.FreeSpaceLedger;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.pgcore.SpaceRequirement;
 import io.spirula.osd.store.ObjectStore;
 import java.time.Duration;
@@ -23,11 +26,17 @@ final class RecoverySpaceThrottle {
 
     private record WaitingPush(SpaceRequirement need, Runnable store) {}
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final OsdServices osd;
     private final ArrayDeque<WaitingPush> waiting = new ArrayDeque<>(0);
 
-    RecoverySpaceThrottle(PgContext pg) {
+    RecoverySpaceThrottle(PgMembership pg, PgTasks tasks, PgListener listener, OsdServices osd) {
         this.pg = pg;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.osd = osd;
     }
 
     void reset() {
@@ -42,8 +51,8 @@ final class RecoverySpaceThrottle {
         return isFull(pg.self().osd()) || pg.members().others().stream().anyMatch(other -> isFull(other.osd()));
     }
 
-    private boolean isFull(int osd) {
-        return pg.osd().map().osd(osd).has(OsdState.FULL);
+    private boolean isFull(int id) {
+        return osd.map().osd(id).has(OsdState.FULL);
     }
 
     /**
@@ -71,7 +80,7 @@ final class RecoverySpaceThrottle {
      * itself.
      */
     Runnable claim(List<PushOp> pushes) {
-        return pg.osd().space().claimHere(need(pushes));
+        return osd.space().claimHere(need(pushes));
     }
 
     private void whenFree(List<PushOp> pushes, Runnable store) {
@@ -83,12 +92,12 @@ final class RecoverySpaceThrottle {
         pushes.forEach(push -> PooledBuffer.keep(push.data()));
         waiting.add(new WaitingPush(need, store));
         if (waiting.size() == 1) {
-            pg.later(RETRY, this::retry);
+            tasks.later(RETRY, this::retry);
         }
     }
 
     private boolean fits(SpaceRequirement need) {
-        return pg.osd().space().fitsHere(need, FreeSpaceLedger.FillLimit.HALF_OF_THE_REST);
+        return osd.space().fitsHere(need, FreeSpaceLedger.FillLimit.HALF_OF_THE_REST);
     }
 
     private void retry() {
@@ -100,9 +109,9 @@ final class RecoverySpaceThrottle {
             }
         }
         if (!waiting.isEmpty()) {
-            pg.later(RETRY, this::retry);
-            if (!pg.osd().space().hasClaims()) { // On a small disk, a chunk may not fit although the OSD is not full.
-                pg.handle(new RecoveryEvent.TooFull());
+            tasks.later(RETRY, this::retry);
+            if (!osd.space().hasClaims()) { // On a small disk, a chunk may not fit although the OSD is not full.
+                listener.handle(new RecoveryEvent.TooFull());
             }
         }
     }

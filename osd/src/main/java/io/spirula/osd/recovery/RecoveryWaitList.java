@@ -6,7 +6,7 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.PgPeeringView;
 import io.spirula.osd.peering.UnfoundObjectSearch;
 import io.spirula.osd.pgcore.DamagedObjects;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * for which operations do not wait.
  */
 final class RecoveryWaitList {
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final DamagedObjects damaged;
     private final Consumer<ObjectId> available;
     /** The waiting operations of each object, in the order in which they began. */
     private final TreeMap<ObjectId, TreeMap<Long, Runnable>> waiting = new TreeMap<>();
@@ -33,8 +34,9 @@ final class RecoveryWaitList {
      *
      * @param available called with each object whose operations may continue
      */
-    RecoveryWaitList(PgContext pg, Consumer<ObjectId> available) {
+    RecoveryWaitList(PgMembership pg, DamagedObjects damaged, Consumer<ObjectId> available) {
         this.pg = pg;
+        this.damaged = damaged;
         this.available = available;
     }
 
@@ -112,13 +114,13 @@ final class RecoveryWaitList {
         if (!isBadEverywhere(object)) {
             return;
         }
-        if (!pg.damaged().all().contains(object) && pg.damaged().all().size() < DamagedObjects.MAX) {
+        if (!damaged.all().contains(object) && damaged.all().size() < DamagedObjects.MAX) {
             pg.logError(
                     pg.members().isReplicated()
                             ? "missing primary copy of " + object + ", unfound"
                             : "too few intact shards of " + object + ", unfound");
-            pg.damaged().add(object);
-            listed.retainAll(pg.damaged().all());
+            damaged.add(object);
+            listed.retainAll(damaged.all());
             listed.add(object);
         }
         wake(object);
@@ -140,6 +142,6 @@ final class RecoveryWaitList {
     void foundGood(ObjectId object) {
         failedPulls.remove(object);
         listed.remove(object);
-        pg.damaged().remove(object);
+        damaged.remove(object);
     }
 }

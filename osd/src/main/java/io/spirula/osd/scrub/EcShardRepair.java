@@ -10,7 +10,9 @@ import io.spirula.osd.backend.ShardReader;
 import io.spirula.osd.layout.CorruptShardLocator;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.store.StoreException;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -23,7 +25,9 @@ import java.util.TreeSet;
  * remain as they are, and the object's info marks the wrong stripes as lost, so that no client reads wrong bytes.
  */
 final class EcShardRepair {
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
     private final ShardReader shards;
     private final PgWriteReplicator writes;
     private final ScrubRepair repair;
@@ -36,10 +40,19 @@ final class EcShardRepair {
      *
      * @param strideBytes the size of each read of a shard, osd_deep_scrub_stride
      */
-    EcShardRepair(PgContext pg, ShardReader shards, PgWriteReplicator writes, ScrubRepair repair, long strideBytes) {
+    EcShardRepair(
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            ShardReader shards,
+            PgWriteReplicator writes,
+            ScrubRepair repair,
+            long strideBytes) {
         this.writes = writes;
         this.strideBytes = strideBytes;
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
         this.shards = shards;
         this.repair = repair;
     }
@@ -65,12 +78,12 @@ final class EcShardRepair {
             done.run();
             return;
         }
-        ObjectContext context = pg.contexts().load(object);
+        ObjectContext context = storage.contexts().load(object);
         Runnable next = () -> {
             context.release();
             run(done);
         };
-        pg.whenLocked(context, () -> examine(context, next));
+        tasks.whenLocked(context, () -> examine(context, next));
     }
 
     private void examine(ObjectContext context, Runnable next) {
@@ -114,7 +127,7 @@ final class EcShardRepair {
         @Override
         public void read(Map<Integer, Bytes> found) {
             wrong.add(found, length);
-            pg.soon(() -> readFrom(at + length));
+            tasks.soon(() -> readFrom(at + length));
         }
 
         @Override
@@ -146,7 +159,7 @@ final class EcShardRepair {
 
         private void markDataLost() {
             Runnable report = () -> {
-                pg.damaged().add(info.object());
+                storage.damaged().add(info.object());
                 next.run();
             };
             OpExecution write = writes.begin(context);

@@ -1,6 +1,8 @@
 package io.spirula.osd.scrub;
 
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdRepScrub;
 import io.spirula.common.message.pg.OsdRepScrubMap;
@@ -10,7 +12,8 @@ import io.spirula.common.pg.scrub.ScrubMap;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -36,7 +39,10 @@ final class PrimaryScrub {
 
     private static final int LEAST_OBJECTS = 3;
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final Clock clock;
+    private final Reactor reactor;
     private final ScrubDriver driver;
     private final ScrubRun run;
     private final ScrubFlags plan;
@@ -49,8 +55,18 @@ final class PrimaryScrub {
     private int divisor = 1;
     private boolean scrubbing;
 
-    PrimaryScrub(PgContext pg, ScrubDriver driver, ScrubRun run, ScrubFlags plan) {
+    PrimaryScrub(
+            PgMembership pg,
+            PgStorage storage,
+            Clock clock,
+            Reactor reactor,
+            ScrubDriver driver,
+            ScrubRun run,
+            ScrubFlags plan) {
         this.pg = pg;
+        this.storage = storage;
+        this.clock = clock;
+        this.reactor = reactor;
         this.driver = driver;
         this.run = run;
         this.plan = plan;
@@ -99,7 +115,7 @@ final class PrimaryScrub {
             return;
         }
         reserved.addAll(others);
-        pg.osd().reactor().schedule(RESERVATION_TIMEOUT, inThisState(() -> end(false)));
+        reactor.schedule(RESERVATION_TIMEOUT, inThisState(() -> end(false)));
         others.forEach(other -> reserve(other, OsdScrubReserve.REQUEST));
     }
 
@@ -140,9 +156,9 @@ final class PrimaryScrub {
         transition(new ScrubState.PendingTimer(from));
         Runnable next = inThisState(() -> newChunk(from));
         if (time.isZero()) {
-            pg.osd().reactor().execute(next);
+            reactor.execute(next);
         } else {
-            pg.osd().reactor().schedule(time, next);
+            reactor.schedule(time, next);
         }
     }
 
@@ -151,7 +167,7 @@ final class PrimaryScrub {
         int least = Math.max(LEAST_OBJECTS, settings.chunkMin() / divisor);
         int most = Math.max(least, settings.chunkMax() / divisor);
         ScrubState before = state;
-        pg.store().lookUp(() -> end(from, most), end -> {
+        storage.store().lookUp(() -> end(from, most), end -> {
             if (state == before) {
                 transition(new ScrubState.WaitPushes(new ScrubRange(from, end)));
                 recovered();
@@ -162,7 +178,7 @@ final class PrimaryScrub {
     /** Returns the end of a range with about {@code most} objects. All clones of an object are in one range. */
     private ObjectId end(ObjectId from, int most) {
         for (int count = most; ; count *= 2) {
-            List<ObjectId> some = pg.store().list(pg.collection(), from, ObjectId.MAX, count + 1);
+            List<ObjectId> some = storage.store().list(storage.collection(), from, ObjectId.MAX, count + 1);
             ObjectId end = some.size() <= count ? ObjectId.MAX : some.getLast().withSnap(0);
             if (some.isEmpty() || end.compareTo(some.getFirst()) > 0) {
                 return end;
@@ -200,7 +216,8 @@ final class PrimaryScrub {
                             0,
                             plan.required()));
         }
-        builder = new ScrubMapBuilder(pg, range, plan.deep(), settings.reading(), driver::enqueue, this::mapBuilt)
+        builder = new ScrubMapBuilder(
+                        pg, storage, range, plan.deep(), settings.reading(), driver::enqueue, this::mapBuilt)
                 .start();
     }
 
@@ -258,7 +275,7 @@ final class PrimaryScrub {
                 settings.maxObjectSize(),
                 settings.digestAge(),
                 pg.log()::latest);
-        ScrubFindings findings = comparison.compare(s.maps(), pg.osd().clock().now());
+        ScrubFindings findings = comparison.compare(s.maps(), clock.now());
         ObjectId next = s.range().end();
         transition(new ScrubState.WaitDigestUpdate(next));
         divisor = 1;

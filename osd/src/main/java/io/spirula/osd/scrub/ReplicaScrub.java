@@ -5,7 +5,8 @@ import io.spirula.common.message.pg.OsdRepScrub;
 import io.spirula.common.message.pg.OsdRepScrubMap;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.scrub.ScrubMap;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import java.util.concurrent.Executor;
 
 /**
@@ -23,14 +24,16 @@ final class ReplicaScrub {
         record ActiveReplica(ScrubMapBuilder builder) implements State {}
     }
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
     private final OsdScrubResources scrubs;
     private final Executor opQueue;
     private State state = new State.NotActive();
     private boolean reserved;
 
-    ReplicaScrub(PgContext pg, OsdScrubResources scrubs, Executor opQueue) {
+    ReplicaScrub(PgMembership pg, PgStorage storage, OsdScrubResources scrubs, Executor opQueue) {
         this.pg = pg;
+        this.storage = storage;
         this.scrubs = scrubs;
         this.opQueue = opQueue;
     }
@@ -78,7 +81,8 @@ final class ReplicaScrub {
             ScrubRange range = new ScrubRange(wanted.start(), wanted.end());
             ScrubMapBuilder.Limits limits = scrubs.settings().reading();
             state = new State.ActiveReplica(
-                    new ScrubMapBuilder(pg, range, wanted.deep(), limits, opQueue, map -> send(wanted, map)).start());
+                    new ScrubMapBuilder(pg, storage, range, wanted.deep(), limits, opQueue, map -> send(wanted, map))
+                            .start());
         }
     }
 

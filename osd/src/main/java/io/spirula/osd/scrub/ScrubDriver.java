@@ -22,7 +22,11 @@ import io.spirula.osd.backend.PgWriteReplicator;
 import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.peering.PeeringState;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.pglog.PgMetaObject;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.recovery.RecoveryDriver;
@@ -43,7 +47,11 @@ public final class ScrubDriver {
      */
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final OsdServices osd;
 
     final OsdScrubResources scrubs;
     final PgWriteReplicator writes;
@@ -58,20 +66,32 @@ public final class ScrubDriver {
     private boolean failedRepair;
     private boolean checkAfterRecovery;
 
-    public ScrubDriver(PgContext pg, OsdScrubResources scrubs, PgWriteReplicator writes, RecoveryDriver recovery) {
+    public ScrubDriver(
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            OsdServices osd,
+            OsdScrubResources scrubs,
+            PgWriteReplicator writes,
+            RecoveryDriver recovery) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.osd = osd;
         this.scrubs = scrubs;
         this.writes = writes;
         this.recovery = recovery;
-        replica = new ReplicaScrub(pg, scrubs, this::enqueue);
-        results = new ScrubResultStore(pg.store(), pg.collection(), PgMetaObject.objectOf(pg.id()));
-        repair = new ScrubRepair(pg, recovery);
+        replica = new ReplicaScrub(pg, storage, scrubs, this::enqueue);
+        results = new ScrubResultStore(storage.store(), storage.collection(), PgMetaObject.objectOf(pg.id()));
+        repair = new ScrubRepair(pg, storage, tasks, listener, recovery);
     }
 
     /** Adds a step of a scrub to the op queue as best-effort work. Returns before the step runs. */
     void enqueue(Runnable step) {
         long bytes = scrubs.settings().reading().strideBytes();
-        pg.osd().reactor().execute(() -> pg.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, bytes, step));
+        osd.reactor().execute(() -> tasks.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, bytes, step));
     }
 
     // Scheduling
@@ -96,11 +116,11 @@ public final class ScrubDriver {
         PgPool pool = pg.pool();
         Duration longest =
                 pool == null ? Duration.ZERO : scrubs.settings().times().longest(pool, deep);
-        Instant last = pg.osd().clock().now().minus(age.isZero() ? longest : age);
+        Instant last = tasks.clock().now().minus(age.isZero() ? longest : age);
         LastScrubStamps h = history();
         LastScrubStamps changed = new LastScrubStamps(
                 h.lastScrub(), last, h.lastDeepScrub(), deep ? last : h.lastDeepScrubStamp(), h.lastCleanScrubStamp());
-        pg.submit(
+        storage.submit(
                 t -> pg.members().scrubbed(changed, pg.members().info().stats().stats(), t));
         notBefore = Instant.EPOCH;
         return last;
@@ -126,7 +146,7 @@ public final class ScrubDriver {
     /** Starts a scrub. The caller must have made a reservation for it at this OSD. */
     public void start(ScrubFlags plan) {
         wanted = null;
-        ScrubRun fresh = new ScrubRun(pg, this, plan);
+        ScrubRun fresh = new ScrubRun(pg, storage, tasks, listener, osd, this, plan);
         run = fresh;
         fresh.scrub().start();
     }
@@ -143,7 +163,7 @@ public final class ScrubDriver {
         failedRepair = false;
         checkAfterRecovery = false;
         repair.reset();
-        pg.submit(results::forget);
+        storage.submit(results::forget);
     }
 
     /**
@@ -172,8 +192,7 @@ public final class ScrubDriver {
         if (current != null
                 && pool != null
                 && !current.plan().required()
-                && !ScrubSchedulePolicy.mayScrub(
-                        pg.osd().map(), pool, current.plan().deep())) {
+                && !ScrubSchedulePolicy.mayScrub(osd.map(), pool, current.plan().deep())) {
             current.abort();
         }
     }
@@ -186,12 +205,12 @@ public final class ScrubDriver {
             lastScrub = new PgScrubAndSnapTrimStats.ObjectsProcessed(ended.objects(), ended.elapsed());
             conclude(plan, ended.finish());
         } else {
-            notBefore = pg.osd().clock().now().plus(PAUSE);
+            notBefore = tasks.clock().now().plus(PAUSE);
             if (plan.required()) {
                 wanted = wanted == null ? plan : wanted.with(plan);
             }
         }
-        pg.stateChanged();
+        listener.stateChanged();
         proceed();
     }
 

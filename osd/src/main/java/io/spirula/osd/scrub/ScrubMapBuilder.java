@@ -9,7 +9,8 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.ParityContributionDigests;
 import io.spirula.osd.layout.RedundancyScheme;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.OmapPairs;
@@ -64,14 +65,20 @@ public final class ScrubMapBuilder {
 
     /** Prepares to build a scrub map as of the PG's last_update. {@code done} runs later, on the reactor. */
     ScrubMapBuilder(
-            PgContext pg, ScrubRange range, boolean deep, Limits limits, Executor reactor, Consumer<ScrubMap> done) {
+            PgMembership pg,
+            PgStorage storage,
+            ScrubRange range,
+            boolean deep,
+            Limits limits,
+            Executor reactor,
+            Consumer<ScrubMap> done) {
         this.range = range;
         this.deep = deep;
         this.limits = limits;
         this.reactor = reactor;
         this.done = done;
-        store = pg.store();
-        collection = pg.collection();
+        store = storage.store();
+        collection = storage.collection();
         redundancy = pg.map().redundancy();
         self = pg.self();
         validThrough = pg.lastUpdate();

@@ -10,7 +10,10 @@ import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.RecoveryEvent;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.recovery.BackfillInterval;
 import io.spirula.osd.recovery.RecoveryDriver;
 import io.spirula.osd.store.ObjectChange;
@@ -34,12 +37,18 @@ public final class ScrubRepair {
     private record RecentRepair(EVersion version, Instant when) {}
 
     private final TreeMap<ObjectId, RecentRepair> recent = new TreeMap<>();
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
     private final RecoveryDriver recovery;
     private boolean wanted;
 
-    ScrubRepair(PgContext pg, RecoveryDriver recovery) {
+    ScrubRepair(PgMembership pg, PgStorage storage, PgTasks tasks, PgListener listener, RecoveryDriver recovery) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
         this.recovery = recovery;
     }
 
@@ -72,8 +81,8 @@ public final class ScrubRepair {
 
     private void remove(PgShard shard, ObjectId object) {
         if (shard.equals(pg.self())) {
-            pg.submit(transaction -> transaction.add(pg.collection(), new ObjectChange.Remove(object)));
-            pg.contexts().changed(object);
+            storage.submit(transaction -> transaction.add(storage.collection(), new ObjectChange.Remove(object)));
+            storage.contexts().changed(object);
             return;
         }
         pg.send(
@@ -89,7 +98,7 @@ public final class ScrubRepair {
     public boolean repairLocalCopy(ObjectId object) {
         boolean isRepairable = beginLocalRepair(object);
         if (!isRepairable) {
-            pg.damaged().add(object);
+            storage.damaged().add(object);
         }
         return isRepairable;
     }
@@ -101,7 +110,7 @@ public final class ScrubRepair {
         if (!pg.members().isReplicated() && hasValidMetadata(object)) {
             return pg.members().isDegraded(object); // the bad shards were reported when they were read
         }
-        EVersion version = BackfillInterval.needed(pg, object);
+        EVersion version = BackfillInterval.needed(pg, storage, object);
         if (wasJustRepaired(object, version)) {
             return false; // the copies on the other OSDs are bad, too
         }
@@ -124,7 +133,7 @@ public final class ScrubRepair {
     /** Returns whether this OSD's info and snap set of an object can be read, and are not stale. */
     private boolean hasValidMetadata(ObjectId object) {
         try {
-            SortedMap<Bytes, Bytes> attributes = pg.store().attributes(pg.collection(), object);
+            SortedMap<Bytes, Bytes> attributes = storage.store().attributes(storage.collection(), object);
             Bytes clones = attributes.get(SnapSet.ATTRIBUTE);
             if (clones != null) {
                 SnapSet.CODEC.fromBytes(clones);
@@ -153,17 +162,17 @@ public final class ScrubRepair {
                 || pg.members().missingAt(member).contains(object)) {
             return;
         }
-        EVersion version = BackfillInterval.needed(pg, object);
+        EVersion version = BackfillInterval.needed(pg, storage, object);
         pg.logError("damaged copy of " + object + " on " + member + ", will be replaced");
         lost(member, object, version);
-        pg.soon(this::startRecovery);
+        tasks.soon(this::startRecovery);
     }
 
     /** Marks a member's copy of an object as missing, because other members have the newer version {@code current}. */
     public void repairStaleCopy(PgShard member, ObjectId object, EVersion current) {
         pg.logError("stale copy of " + object + " on " + member + ", will be replaced");
         lost(member, object, current);
-        pg.soon(this::startRecovery);
+        tasks.soon(this::startRecovery);
     }
 
     /** Notes that this OSD's copy of an object was read without an error, so that later damage counts as new. */
@@ -179,7 +188,7 @@ public final class ScrubRepair {
      * is found to be bad.
      */
     private boolean wasJustRepaired(ObjectId object, EVersion version) {
-        RecentRepair now = new RecentRepair(version, pg.osd().clock().now());
+        RecentRepair now = new RecentRepair(version, tasks.clock().now());
         RecentRepair before = recent.put(object, now);
         if (recent.size() > RECENT) {
             recent.clear();
@@ -191,7 +200,7 @@ public final class ScrubRepair {
 
     /** Marks an OSD's copy of an object as missing, so that recovery replaces it with {@code version}. */
     private void lost(PgShard shard, ObjectId object, EVersion version) {
-        pg.submit(transaction -> pg.members().forceMissing(shard, object, version, transaction));
+        storage.submit(transaction -> pg.members().forceMissing(shard, object, version, transaction));
         recovery.prioritize(object);
         recovery.repairing(true);
         wanted = true;
@@ -201,7 +210,7 @@ public final class ScrubRepair {
     void startRecovery() {
         if (wanted) {
             wanted = false;
-            pg.handle(new RecoveryEvent.DoRecovery());
+            listener.handle(new RecoveryEvent.DoRecovery());
         }
     }
 }

@@ -10,7 +10,11 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.ShardReader;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -31,7 +35,11 @@ final class ScrubRun {
      */
     record Outcome(int errors, int fixed, int repairs) {}
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final OsdServices osd;
     private final ScrubDriver driver;
     /** The repair of inconsistent erasure-coded shards; null if the pool is replicated. */
     private final @Nullable EcShardRepair shardRepairs;
@@ -50,14 +58,26 @@ final class ScrubRun {
      * Creates a scrub, which begins with {@link PrimaryScrub#start}. The caller must have made a reservation at this
      * OSD.
      */
-    ScrubRun(PgContext pg, ScrubDriver driver, ScrubFlags plan) {
+    ScrubRun(
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            OsdServices osd,
+            ScrubDriver driver,
+            ScrubFlags plan) {
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.osd = osd;
         this.driver = driver;
         ShardReader shards = driver.writes.backend().shards();
         long strideBytes = driver.scrubs.settings().reading().strideBytes();
-        shardRepairs =
-                shards == null ? null : new EcShardRepair(pg, shards, driver.writes, driver.repair(), strideBytes);
-        scrub = new PrimaryScrub(pg, driver, this, plan);
+        shardRepairs = shards == null
+                ? null
+                : new EcShardRepair(pg, storage, tasks, shards, driver.writes, driver.repair(), strideBytes);
+        scrub = new PrimaryScrub(pg, storage, tasks.clock(), osd.reactor(), driver, this, plan);
     }
 
     PrimaryScrub scrub() {
@@ -71,7 +91,7 @@ final class ScrubRun {
 
     /** Returns the time since the scrub got its reservations and started. */
     Duration elapsed() {
-        return Duration.ofNanos(pg.osd().clock().nanoTime() - begunNanos);
+        return Duration.ofNanos(tasks.clock().nanoTime() - begunNanos);
     }
 
     /** Returns the PG_STATE_* bits that the scrub adds to the PG's state. */
@@ -112,19 +132,19 @@ final class ScrubRun {
 
     /** Returns the time to sleep between two scrub chunks. */
     Duration pause() {
-        return driver.scrubs.settings().pause(scrub.plan(), pg.osd().clock().now(), ZoneId.systemDefault());
+        return driver.scrubs.settings().pause(scrub.plan(), tasks.clock().now(), ZoneId.systemDefault());
     }
 
     private void log(LogEntry.Level level, String text) {
-        pg.osd().clusterLog().log(level, pg.id() + " " + text);
+        osd.clusterLog().log(level, pg.id() + " " + text);
     }
 
     /** Called when the replicas are reserved and the comparison begins. */
     void begun() {
-        begunNanos = pg.osd().clock().nanoTime();
+        begunNanos = tasks.clock().nanoTime();
         log(LogEntry.Level.DEBUG, scrub.plan().modeText() + " starts");
-        pg.submit(driver.results::begin);
-        pg.stateChanged();
+        storage.submit(driver.results::begin);
+        listener.stateChanged();
     }
 
     /**
@@ -138,11 +158,11 @@ final class ScrubRun {
         repairs += findings.repairs.size() + findings.mismatched.size();
         bad += findings.mismatched.size();
         findings.repairs.forEach(this::count);
-        findings.intact.forEach(pg.damaged()::remove);
-        findings.lost.forEach(pg.damaged()::add);
-        findings.lines.forEach(line -> pg.osd().clusterLog().log(LogEntry.Level.ERROR, line));
-        findings.warnings.forEach(line -> pg.osd().clusterLog().log(LogEntry.Level.WARN, line));
-        findings.notices.forEach(line -> pg.osd().clusterLog().log(LogEntry.Level.INFO, line));
+        findings.intact.forEach(storage.damaged()::remove);
+        findings.lost.forEach(storage.damaged()::add);
+        findings.lines.forEach(line -> osd.clusterLog().log(LogEntry.Level.ERROR, line));
+        findings.warnings.forEach(line -> osd.clusterLog().log(LogEntry.Level.WARN, line));
+        findings.notices.forEach(line -> osd.clusterLog().log(LogEntry.Level.INFO, line));
         if (scrub.plan().repair()) {
             for (ScrubFindings.Repair one : findings.repairs) {
                 repairedCopies += one.copies();
@@ -153,7 +173,7 @@ final class ScrubRun {
                 findings.mismatched.forEach(shardRepairs::add);
             }
         } else if (!findings.inconsistent.isEmpty() || !findings.snapSets.isEmpty()) {
-            pg.submit(transaction -> driver.results.add(findings, transaction));
+            storage.submit(transaction -> driver.results.add(findings, transaction));
         }
     }
 
@@ -168,7 +188,7 @@ final class ScrubRun {
 
     /** Stores digests in objects' infos, then runs {@code done}. */
     void updateDigests(List<ScrubFindings.DigestUpdate> found, Runnable done) {
-        new ScrubDigestWriter(pg, driver.writes)
+        new ScrubDigestWriter(pg.members(), storage.contexts(), tasks, driver.writes)
                 .note(found, shardRepairs == null ? done : () -> shardRepairs.run(done));
     }
 
@@ -188,16 +208,16 @@ final class ScrubRun {
                         + (lost > 0 ? " ( " + lost + " remaining deep scrub error details lost)" : "")
                         + (plan.repair() ? ", " + fixed + " fixed" : ""));
         if (errors == 0) {
-            pg.scrubbedClean();
+            listener.scrubbedClean();
         }
         if (plan.repair()) {
-            pg.contexts().forgetIdle();
+            storage.contexts().forgetIdle();
             if (fixed == errors) {
                 shallow = 0;
                 deep = 0;
             }
         }
-        pg.submit(transaction -> pg.members().scrubbed(finished(plan.deep()), counted(plan.deep()), transaction));
+        storage.submit(transaction -> pg.members().scrubbed(finished(plan.deep()), counted(plan.deep()), transaction));
         pg.shareInfo();
         return new Outcome(errors, fixed, repairs);
     }
@@ -218,13 +238,13 @@ final class ScrubRun {
         if (!plan.repair()) {
             return 0;
         }
-        pg.statistics().counted(count.counted());
+        storage.statistics().counted(count.counted());
         return 1;
     }
 
     private LastScrubStamps finished(boolean wasDeep) {
         LastScrubStamps old = pg.members().info().history().scrub();
-        Instant now = pg.osd().clock().now();
+        Instant now = tasks.clock().now();
         boolean clean = shallow == 0 && (!wasDeep || deep == 0);
         return new LastScrubStamps(
                 pg.lastUpdate(),

@@ -11,7 +11,11 @@ import io.spirula.osd.backend.ShardReader;
 import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectContext;
 import io.spirula.osd.op.ObjectSnapTrim;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.OsdServices;
+import io.spirula.osd.pgcore.PgListener;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgStorage;
+import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.recovery.PrimaryCopyVerifier;
 import io.spirula.osd.scrub.ScrubDriver;
@@ -42,7 +46,11 @@ public final class SnapTrimmer {
         FAILED
     }
 
-    private final PgContext pg;
+    private final PgMembership pg;
+    private final PgStorage storage;
+    private final PgTasks tasks;
+    private final PgListener listener;
+    private final OsdServices osd;
     private final SnapTrimReserver trims;
     private final PgWriteReplicator writes;
     private final ScrubDriver scrubs;
@@ -64,13 +72,21 @@ public final class SnapTrimmer {
     private Duration lastDuration = Duration.ZERO;
 
     public SnapTrimmer(
-            PgContext pg,
+            PgMembership pg,
+            PgStorage storage,
+            PgTasks tasks,
+            PgListener listener,
+            OsdServices osd,
             SnapTrimReserver trims,
             PgWriteReplicator writes,
             ScrubDriver scrubs,
             PrimaryCopyVerifier verifier) {
         this.verifier = verifier;
         this.pg = pg;
+        this.storage = storage;
+        this.tasks = tasks;
+        this.listener = listener;
+        this.osd = osd;
         this.trims = trims;
         this.writes = writes;
         this.scrubs = scrubs;
@@ -88,7 +104,7 @@ public final class SnapTrimmer {
 
     private void stop(Phase next) {
         if (phase == Phase.TRIMMING) {
-            lastDuration = Duration.ofNanos(pg.osd().clock().nanoTime() - begunNanos);
+            lastDuration = Duration.ofNanos(tasks.clock().nanoTime() - begunNanos);
         }
         if (phase == Phase.WAITING || phase == Phase.TRIMMING) {
             trims.release(pg.id());
@@ -97,7 +113,7 @@ public final class SnapTrimmer {
     }
 
     private IntervalSet removed() {
-        return pg.osd().map().removedSnapsQueue().getOrDefault(pg.id().pg().pool(), IntervalSet.EMPTY);
+        return osd.map().removedSnapsQueue().getOrDefault(pg.id().pg().pool(), IntervalSet.EMPTY);
     }
 
     /** Handles a new OSD map: retries the snapshots whose trimming failed, and starts trimming newly removed ones. */
@@ -121,14 +137,14 @@ public final class SnapTrimmer {
         return pg.isActive()
                 && pg.isPrimary()
                 && (pg.stateBits() & PgState.CLEAN) != 0
-                && !pg.osd().map().has(OsdMapFlag.NOSNAPTRIM);
+                && !osd.map().has(OsdMapFlag.NOSNAPTRIM);
     }
 
     private void begin() {
         phase = Phase.TRIMMING;
-        begunNanos = pg.osd().clock().nanoTime();
+        begunNanos = tasks.clock().nanoTime();
         trimmedObjects = 0;
-        pg.stateChanged();
+        listener.stateChanged();
         verifier.whenConfirmed(ObjectId.MAX, this::next); // a stale head lacks its newest clones
     }
 
@@ -145,10 +161,10 @@ public final class SnapTrimmer {
         IntervalSet left = removed().minus(purged).minus(failed);
         if (left.isEmpty() || !mayTrim()) {
             stop(left.isEmpty() && !failed.isEmpty() ? Phase.FAILED : Phase.IDLE);
-            pg.stateChanged();
+            listener.stateChanged();
             return;
         }
-        pg.lookUp(() -> search(left), this::searched);
+        storage.lookUp(() -> search(left), this::searched);
     }
 
     private void searched(SnapSearchResult found) {
@@ -181,13 +197,13 @@ public final class SnapTrimmer {
     }
 
     private List<ObjectId> find(long snapshot, ObjectId from, int most) {
-        return pg.store().withSnapshot(pg.collection(), snapshot, from, most);
+        return storage.store().withSnapshot(storage.collection(), snapshot, from, most);
     }
 
     private void trim(long snapshot, ObjectId from) {
         int most = trims.settings().maxObjects();
         ShardReader shards = writes.backend().shards();
-        pg.lookUp(() -> find(snapshot, from, most), heads -> {
+        storage.lookUp(() -> find(snapshot, from, most), heads -> {
             if (heads.isEmpty() && !incomplete && shards != null && pg.members().mayHaveStaleCopies()) {
                 trimListedByOthers(shards, snapshot, ObjectId.MIN);
             } else {
@@ -216,7 +232,7 @@ public final class SnapTrimmer {
             if (heads.isEmpty() && !incomplete) {
                 purged = foundDamage ? purged : purged.plus(snapshot, 1);
                 failed = foundDamage ? failed.plus(snapshot, 1) : failed;
-                pg.stateChanged();
+                listener.stateChanged();
             }
             later(incomplete ? AGAIN : Duration.ZERO, this::next);
             return;
@@ -234,20 +250,20 @@ public final class SnapTrimmer {
     }
 
     private void later(Duration pause, Runnable task) {
-        Runnable now = pg.inThisInterval(() -> {
+        Runnable now = tasks.inThisInterval(() -> {
             if (phase == Phase.TRIMMING) {
                 task.run();
             }
         });
         if (pause.isZero()) {
-            pg.osd().reactor().execute(now);
+            osd.reactor().execute(now);
         } else {
-            pg.osd().reactor().schedule(pause, now);
+            osd.reactor().schedule(pause, now);
         }
     }
 
     private void enqueue(Runnable task) {
-        pg.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, trims.settings().cost(), pg.inThisInterval(task));
+        tasks.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, trims.settings().cost(), tasks.inThisInterval(task));
     }
 
     /**
@@ -255,8 +271,8 @@ public final class SnapTrimmer {
      * later pass.
      */
     private void trim(ObjectId id, long snapshot, Runnable done) {
-        ObjectContext head = pg.contexts().load(id);
-        pg.whenLocked(head, () -> {
+        ObjectContext head = storage.contexts().load(id);
+        tasks.whenLocked(head, () -> {
             ObjectSnapTrim removal = new ObjectSnapTrim(head);
             ObjectId clone = removal.clone(snapshot);
             if (mustWait(head) || clone == null) {
@@ -264,8 +280,8 @@ public final class SnapTrimmer {
                 done.run();
                 return;
             }
-            ObjectContext itsClone = pg.contexts().load(clone);
-            pg.whenLocked(itsClone, () -> trim(removal, head, itsClone, snapshot, done));
+            ObjectContext itsClone = storage.contexts().load(clone);
+            tasks.whenLocked(itsClone, () -> trim(removal, head, itsClone, snapshot, done));
         });
     }
 
@@ -275,9 +291,9 @@ public final class SnapTrimmer {
      */
     private boolean mustWait(ObjectContext object) {
         boolean wait = !mayTrim() || pg.members().isDegraded(object.id()) || scrubs.holds(object.id());
-        if (!wait && (object.isDamaged() || !pg.isChangeable(object.id()))) {
+        if (!wait && (object.isDamaged() || !storage.isChangeable(object.id()))) {
             if (!scrubs.repair().repairLocalCopy(object.id())) {
-                pg.osd().clusterLog().error(pg.id().pg() + " can't trim " + object.id() + ": its snap set is damaged");
+                osd.clusterLog().error(pg.id().pg() + " can't trim " + object.id() + ": its snap set is damaged");
                 foundDamage = true;
                 return true;
             }
@@ -300,10 +316,10 @@ public final class SnapTrimmer {
         List<LogEntryWithChanges> steps = removal.seal(
                 clone,
                 snapshot,
-                pg.environment().snapshots(),
+                storage.environment().snapshots(),
                 pg.nextVersion(),
-                pg.osd().clock().now());
-        pg.statistics().count(head.id(), removal.stats());
+                tasks.clock().now());
+        storage.statistics().count(head.id(), removal.stats());
         trimmedObjects++;
         writes.write(steps, finished);
     }

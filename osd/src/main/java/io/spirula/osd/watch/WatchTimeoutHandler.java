@@ -3,8 +3,10 @@ package io.spirula.osd.watch;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PgWriteReplicator;
 import io.spirula.osd.op.ObjectContext;
+import io.spirula.osd.op.ObjectContextCache;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pgcore.PgMembership;
+import io.spirula.osd.pgcore.PgTasks;
 import java.time.Duration;
 import java.util.function.Predicate;
 
@@ -14,7 +16,12 @@ import java.util.function.Predicate;
  *
  * @param isHeld returns whether a scrub is comparing an object, which must not change meanwhile
  */
-public record WatchTimeoutHandler(PgContext pg, PgWriteReplicator writes, Predicate<ObjectId> isHeld) {
+public record WatchTimeoutHandler(
+        PgMembership pg,
+        ObjectContextCache contexts,
+        PgTasks tasks,
+        PgWriteReplicator writes,
+        Predicate<ObjectId> isHeld) {
     private static final Duration AGAIN = Duration.ofSeconds(1);
 
     /**
@@ -29,8 +36,8 @@ public record WatchTimeoutHandler(PgContext pg, PgWriteReplicator writes, Predic
             again(watch, done);
             return;
         }
-        ObjectContext context = pg.contexts().load(watch.object());
-        pg.whenLocked(context, () -> write(context, watch, done));
+        ObjectContext context = contexts.load(watch.object());
+        tasks.whenLocked(context, () -> write(context, watch, done));
     }
 
     private boolean mustWait(Watch watch) {
@@ -38,7 +45,7 @@ public record WatchTimeoutHandler(PgContext pg, PgWriteReplicator writes, Predic
     }
 
     private void again(Watch watch, Runnable done) {
-        pg.later(AGAIN, () -> expire(watch, done));
+        tasks.later(AGAIN, () -> expire(watch, done));
     }
 
     private void write(ObjectContext context, Watch watch, Runnable done) {

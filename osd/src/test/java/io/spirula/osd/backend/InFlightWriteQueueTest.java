@@ -22,7 +22,7 @@ class InFlightWriteQueueTest {
         List<PgShard> others =
                 IntStream.rangeClosed(1, 100).mapToObj(i -> new PgShard(i, i)).toList();
         @SuppressWarnings("NullAway") // successful replies do not use the PG
-        InFlightWriteQueue queue = new InFlightWriteQueue(null);
+        InFlightWriteQueue queue = new InFlightWriteQueue(null, null, null);
         queue.start(5, others, EVersion.ZERO);
         EVersion version = new EVersion(5, 1);
         PgLogEntry entry =

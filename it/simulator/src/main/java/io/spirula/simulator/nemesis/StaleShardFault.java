@@ -130,7 +130,8 @@ record StaleShardFault(boolean tears) implements Nemesis.FaultInjector {
                                 .backfillTargets()
                                 .containsAll(pg.members().others())
                         && context.damagedHeads.contains(object.withSnap(ObjectId.HEAD))
-                        && Objects.equals(stale, osd.store().attribute(pg.collection(), object, BitRotFault.INFO))) {
+                        && Objects.equals(
+                                stale, osd.store().attribute(pg.members().collection(), object, BitRotFault.INFO))) {
                     context.leaveFaultModel(
                             object, "osd." + osd.id() + " backfills alone without the writes to " + object);
                 }
