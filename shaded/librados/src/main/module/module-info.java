@@ -25,5 +25,6 @@ module io.spirula.librados {
     exports io.spirula.librados.striper;
     exports io.spirula.common.maps to io.spirula.rbd;
     exports io.spirula.common.message.cephfs to io.spirula.rbd;
+    exports io.spirula.librados.call to io.spirula.rbd;
     exports io.spirula.librados.internal to io.spirula.rbd;
 }

@@ -2,6 +2,7 @@ package io.spirula.librados;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.call.ClientFuture;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * released.
  */
 class CallFuture<T> extends ClientFuture<T> {
+    final RadosClient client;
     private final @Nullable Executor callbacks;
     private @Nullable Set<Runnable> withdrawals;
     private Consumer<T> release = result -> {};
@@ -28,6 +30,7 @@ class CallFuture<T> extends ClientFuture<T> {
     /** @param callbacks the executor that completes the future; null for the reactor */
     CallFuture(RadosClient client, @Nullable Executor callbacks) {
         super(client);
+        this.client = client;
         this.callbacks = callbacks;
     }
 

@@ -5,6 +5,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.pg.LockType;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.call.ClientFuture;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

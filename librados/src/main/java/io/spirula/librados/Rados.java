@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.Uuid;
+import io.spirula.librados.call.SilentSlf4j;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -37,7 +37,10 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.call.CallbackExecutor;
+import io.spirula.librados.call.ClientFuture;
 import io.spirula.librados.call.InFlightOpThrottle;
+import io.spirula.librados.call.Interrupts;
+import io.spirula.librados.call.RadosSettings;
 import io.spirula.librados.objecter.DaemonCommandClient;
 import io.spirula.librados.objecter.Objecter;
 import io.spirula.librados.objecter.OsdMapSource;
@@ -64,7 +67,8 @@ import org.jspecify.annotations.Nullable;
  * The internals of a {@link Rados} client, which all run on one reactor: the messenger, the monitor client and the
  * objecter. Other threads use them through {@link #call} and {@link ThrottledCall}.
  */
-final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, AutoCloseable {
+final class RadosClient
+        implements Dispatcher, MonClientListener, OsdMapSource, ClientFuture.BlockingCheck, AutoCloseable {
     /**
      * The time that a blocking call waits beyond its operation's own timeout. It expires only if the reactor is stuck.
      */
@@ -119,7 +123,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         settings = new RadosSettings(config);
         List<MonInfo> monitors = InitialMonitors.find(config, names(given));
         AuthSettings authSettings = AuthSettings.configured(EntityType.CLIENT, config);
-        Keyring keyring = RadosInternals.keyring(config);
+        Keyring keyring = ClientBootstrap.keyring(config);
         RadosEnvironment environment;
         if (given == null) {
             NettyStartupLogFilter.clientStarts();
@@ -166,22 +170,6 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     private Set<String> location() {
         String text = config.get(CRUSH_LOCATION);
         return text.isEmpty() ? Set.of("host=" + config.host()) : Set.copyOf(List.of(text.split("[;, \t]+")));
-    }
-
-    static boolean isInterrupted() {
-        return Thread.currentThread().isInterrupted();
-    }
-
-    /** Runs a blocking call although the thread may have been interrupted, and keeps its interrupt status. */
-    static <T> T despiteInterrupt(Supplier<T> call) {
-        boolean wasInterrupted = Thread.interrupted();
-        try {
-            return call.get();
-        } finally {
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 
     /**
@@ -298,7 +286,7 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
      */
     <T> T await(Supplier<CompletableFuture<T>> start, Duration ownTimeout) {
         checkMayBlock();
-        if (isInterrupted()) {
+        if (Interrupts.isInterrupted()) {
             throw RadosException.of(Errno.EINTR, "interrupted");
         }
         return awaitStarted(start.get(), ownTimeout);
@@ -347,7 +335,8 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         return !reactor.isCurrent() && (callbacks == null || !callbacks.isCurrent());
     }
 
-    void checkMayBlock() {
+    @Override
+    public void checkMayBlock() {
         if (!mayBlock()) {
             throw new IllegalStateException(
                     "a blocking call on the client's own reactor would wait for itself: use the asynchronous calls"

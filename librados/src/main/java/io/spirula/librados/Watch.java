@@ -3,6 +3,8 @@ package io.spirula.librados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.op.WatchNotify;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.call.ClientFuture;
+import io.spirula.librados.call.WatchEventQueue;
 import io.spirula.librados.objecter.ObjectWatch;
 import io.spirula.librados.objecter.Operation;
 import io.spirula.librados.objecter.OperationTarget;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Watch implements AutoCloseable {
     private final RadosClient client;
     private final Object what;
+    private final WatchHandler handler;
     private final Duration timeout;
     private final WatchEventQueue deliveries;
     private final ObjectWatch core;
@@ -27,11 +30,12 @@ public final class Watch implements AutoCloseable {
     /** Begins to register the watch. Called on the reactor. */
     Watch(AsyncIoCtx io, OperationTarget.OfObject object, Object what, Duration watchTimeout, WatchHandler handler) {
         this.what = what;
+        this.handler = handler;
         client = io.client;
         timeout = io.timeout();
         lost = new ClientFuture<>(client);
         deliveries = new WatchEventQueue(
-                handler, handler instanceof RadosInternals.ReactorWatchHandler ? client::runOrReject : client.handlers);
+                handler instanceof IoCtxRuntime.ReactorWatchHandler ? client::runOrReject : client.handlers);
         int seconds = Math.clamp(watchTimeout.toSeconds(), 0, Integer.MAX_VALUE);
         core = client.objecter.lingers().watch(object, seconds, timeout, io.settings.fullTry(), new WatchListener());
     }
@@ -50,14 +54,19 @@ public final class Watch implements AutoCloseable {
 
         @Override
         public void notified(WatchNotify message) {
-            deliveries.add(new Notification(message, Watch.this::acknowledge));
+            var notification = new Notification(message, Watch.this::acknowledge);
+            deliveries.add(() -> {
+                handler.notified(notification);
+                notification.handled();
+            });
         }
 
         @Override
         public void lost(int errno, String reason) {
             RadosException why = client.lingerException(errno, what + ": the watch was lost");
             ended = why;
-            deliveries.end(cookie(), why);
+            long cookie = cookie();
+            deliveries.end(() -> handler.lost(cookie, why));
             client.reportLoss(lost, why);
         }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.librados.call.RadosSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.rbd.internal.Arguments;
 import io.spirula.rbd.internal.ImageDiff;
@@ -148,7 +148,7 @@ public final class Image implements AutoCloseable {
      */
     public void resize(long sizeBytes, boolean mayShrink, DoubleConsumer progress) {
         Objects.requireNonNull(progress, "progress");
-        RadosInternals.runInSteps(() -> operations.resize(Arguments.bytes(sizeBytes), mayShrink, progress));
+        CallSeries.runInSteps(() -> operations.resize(Arguments.bytes(sizeBytes), mayShrink, progress));
     }
 
     /** {@return the snapshots that users have taken, the oldest first} Ceph: rbd_snap_list. */
@@ -173,7 +173,7 @@ public final class Image implements AutoCloseable {
      * @throws RadosException with EEXIST if the name is in use, or EDQUOT at the image's limit of snapshots
      */
     public void createSnapshot(String name) {
-        RadosInternals.runInSteps(() -> operations.createSnapshot(Arguments.name(name)));
+        CallSeries.runInSteps(() -> operations.createSnapshot(Arguments.name(name)));
     }
 
     /**
@@ -185,7 +185,7 @@ public final class Image implements AutoCloseable {
      */
     public void removeSnapshot(String name) {
         Objects.requireNonNull(name, "name");
-        RadosInternals.runInSteps(() -> operations.removeSnapshot(name));
+        CallSeries.runInSteps(() -> operations.removeSnapshot(name));
     }
 
     /**
@@ -196,7 +196,7 @@ public final class Image implements AutoCloseable {
      */
     public void protectSnapshot(String name) {
         Objects.requireNonNull(name, "name");
-        RadosInternals.runInSteps(() -> operations.changeUnlocked(header -> new ImageSnapshots(header).protect(name)));
+        CallSeries.runInSteps(() -> operations.changeUnlocked(header -> new ImageSnapshots(header).protect(name)));
     }
 
     /**
@@ -207,8 +207,7 @@ public final class Image implements AutoCloseable {
      */
     public void unprotectSnapshot(String name) {
         Objects.requireNonNull(name, "name");
-        RadosInternals.runInSteps(
-                () -> operations.changeUnlocked(header -> new ImageSnapshots(header).unprotect(name)));
+        CallSeries.runInSteps(() -> operations.changeUnlocked(header -> new ImageSnapshots(header).unprotect(name)));
     }
 
     /**
@@ -222,7 +221,7 @@ public final class Image implements AutoCloseable {
     public void rollback(String snapshot, DoubleConsumer progress) {
         Objects.requireNonNull(snapshot, "snapshot");
         Objects.requireNonNull(progress, "progress");
-        RadosInternals.runInSteps(() -> operations.rollBack(snapshot, progress));
+        CallSeries.runInSteps(() -> operations.rollBack(snapshot, progress));
     }
 
     /**
@@ -233,7 +232,7 @@ public final class Image implements AutoCloseable {
      */
     public void flatten(DoubleConsumer progress) {
         Objects.requireNonNull(progress, "progress");
-        RadosInternals.runInSteps(() -> operations.flatten(progress));
+        CallSeries.runInSteps(() -> operations.flatten(progress));
     }
 
     /**
@@ -301,7 +300,7 @@ public final class Image implements AutoCloseable {
     public void setMetadata(String key, String value) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        RadosInternals.runInSteps(() -> operations.changeUnlocked(header ->
+        CallSeries.runInSteps(() -> operations.changeUnlocked(header ->
                 header.change("metadata_set", in -> in.u32(1).string(key).string(value))));
     }
 
@@ -312,7 +311,7 @@ public final class Image implements AutoCloseable {
      */
     public void removeMetadata(String key) {
         Objects.requireNonNull(key, "key");
-        RadosInternals.runInSteps(
+        CallSeries.runInSteps(
                 () -> operations.changeUnlocked(header -> header.change("metadata_remove", in -> in.string(key))));
     }
 

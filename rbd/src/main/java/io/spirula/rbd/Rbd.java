@@ -7,9 +7,10 @@ import io.spirula.common.config.ClientConf;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.rbd.internal.Arguments;
 import io.spirula.rbd.internal.ImageCreation;
@@ -60,7 +61,7 @@ public final class Rbd {
      * @throws IllegalArgumentException if it reads from a snapshot
      */
     public static Rbd of(IoCtx io) {
-        Arguments.require(!RadosInternals.isAtSnapshot(io), "the I/O context must not read from a snapshot");
+        Arguments.require(!IoCtxRuntime.isAtSnapshot(io), "the I/O context must not read from a snapshot");
         return new Rbd(new RbdPoolNamespace(
                 io.withLocatorKey(Bytes.EMPTY).withSnapContext(SnapContext.EMPTY), new QueryLimit(), null));
     }
@@ -101,7 +102,7 @@ public final class Rbd {
      * @throws RadosException with EEXIST if the name is in use, or EOPNOTSUPP if a pool is unsuitable
      */
     public void create(String name, long sizeBytes, ImageOptions options) {
-        RadosInternals.runInSteps(() -> creation(name, options).create(Arguments.bytes(sizeBytes), header -> {}));
+        CallSeries.runInSteps(() -> creation(name, options).create(Arguments.bytes(sizeBytes), header -> {}));
     }
 
     /**
@@ -116,7 +117,7 @@ public final class Rbd {
      */
     public void create(String name, long sizeBytes, ImageOptions options, Consumer<Image> initializer) {
         Objects.requireNonNull(initializer, "initializer");
-        RadosInternals.runInSteps(() -> {
+        CallSeries.runInSteps(() -> {
             creation(name, options).create(Arguments.bytes(sizeBytes), header -> {
                 try (Image image = new Image(OpenImage.forWriting(header))) {
                     initializer.accept(image);
@@ -136,7 +137,7 @@ public final class Rbd {
      */
     public void clone(Image snapshot, String name, ImageOptions options) {
         Objects.requireNonNull(snapshot, "snapshot");
-        RadosInternals.runInSteps(() -> creation(name, options).createClone(snapshot.view()));
+        CallSeries.runInSteps(() -> creation(name, options).createClone(snapshot.view()));
     }
 
     private ImageCreation creation(String name, ImageOptions options) {
@@ -195,7 +196,7 @@ public final class Rbd {
      */
     public void rename(String from, String to) {
         Objects.requireNonNull(from, "from");
-        RadosInternals.runInSteps(() -> directory.rename(from, Arguments.name(to)));
+        CallSeries.runInSteps(() -> directory.rename(from, Arguments.name(to)));
     }
 
     /**
@@ -219,7 +220,7 @@ public final class Rbd {
     public void remove(String name, DoubleConsumer progress) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(progress, "progress");
-        RadosInternals.runInSteps(() -> {
+        CallSeries.runInSteps(() -> {
             ImageHeader image = new ImageDirectory(pool.withFullTry()).findForRemoval(name);
             if (pool.movesToTrashOnRemove() && RadosCalls.orNull(() -> directory.find(name)) != null) {
                 String seconds = pool.option(ClientConf.RBD_MOVE_TO_TRASH_ON_REMOVE_EXPIRE_SECONDS);
@@ -245,7 +246,7 @@ public final class Rbd {
     public String moveToTrash(String name, Duration deferment) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(deferment, "deferment");
-        return RadosInternals.inSteps(() -> {
+        return CallSeries.inSteps(() -> {
             Arguments.require(
                     !deferment.isNegative() && deferment.compareTo(DEFERMENT_MAX) <= 0,
                     "the deferment must be from 0 to 50 years");
@@ -273,7 +274,7 @@ public final class Rbd {
      */
     public void restore(String id, String name) {
         Objects.requireNonNull(id, "id");
-        RadosInternals.runInSteps(() -> directory.restore(id, Arguments.name(name)));
+        CallSeries.runInSteps(() -> directory.restore(id, Arguments.name(name)));
     }
 
     /**
@@ -286,7 +287,7 @@ public final class Rbd {
     public void removeFromTrash(String id, DoubleConsumer progress) {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(progress, "progress");
-        RadosInternals.runInSteps(() -> refuseIf(
+        CallSeries.runInSteps(() -> refuseIf(
                 !removal().removeTrashed(new ImageHeader(pool.withFullTry(), id), progress),
                 Errno.ENOENT,
                 "image id '" + id + "' in the trash"));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.mon.daemon.AbsentManager;
 import io.spirula.testing.rados.RadosCluster;
 import java.lang.management.ManagementFactory;
@@ -96,7 +96,7 @@ class FlattenTest {
     private long allocatedBytes() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return threads.getCurrentThreadAllocatedBytes()
-                + CompletableFuture.supplyAsync(threads::getCurrentThreadAllocatedBytes, RadosInternals.reactor(io))
+                + CompletableFuture.supplyAsync(threads::getCurrentThreadAllocatedBytes, IoCtxRuntime.reactor(io))
                         .join();
     }
 }

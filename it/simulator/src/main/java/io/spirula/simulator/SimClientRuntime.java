@@ -4,9 +4,9 @@ import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
-import io.spirula.librados.RadosInternals;
 import io.spirula.mgr.client.ClientRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,12 +137,12 @@ final class SimClientRuntime implements ClientRuntime {
 
     @Override
     public Rados connect(Config config) {
-        return RadosInternals.connect(config, environment());
+        return ClientBootstrap.connect(config, environment());
     }
 
     /** Returns the environment of a client whose blocking calls work in this runtime's jobs. */
     RadosEnvironment environment() {
-        return RadosInternals.environment(reactor, random, network.messengers(host), this);
+        return ClientBootstrap.environment(reactor, random, network.messengers(host), this);
     }
 
     @Override

@@ -3,8 +3,8 @@ package io.spirula.simulator;
 import io.spirula.common.message.Message;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.types.EntityAddr;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.RadosEnvironment;
-import io.spirula.librados.RadosInternals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -142,7 +142,7 @@ public final class SimNetwork {
 
     /** Returns the environment of a client process on a host. */
     public RadosEnvironment environment(SimHost host) {
-        return RadosInternals.environment(host, simulation.newRandom(), messengers(host));
+        return ClientBootstrap.environment(host, simulation.newRandom(), messengers(host));
     }
 
     public MessengerFactory messengers(SimHost host) {

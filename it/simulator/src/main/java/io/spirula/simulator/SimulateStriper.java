@@ -3,11 +3,11 @@ package io.spirula.simulator;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.striper.StripeLayout;
 import io.spirula.librados.striper.StripedChannel;
 import io.spirula.librados.striper.StripedObject;
@@ -108,7 +108,7 @@ public final class SimulateStriper {
     }
 
     private void pause(IoCtx io) {
-        RadosInternals.awaitEvent(io, new CompletableFuture<>(), Duration.ofMillis(random.nextInt(1, 300)));
+        CallSeries.awaitEvent(io, new CompletableFuture<>(), Duration.ofMillis(random.nextInt(1, 300)));
     }
 
     private void write(Rados rados) {

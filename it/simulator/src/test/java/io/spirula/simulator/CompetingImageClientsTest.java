@@ -7,10 +7,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.it.support.Tier;
+import io.spirula.librados.CallSeries;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.rbd.Feature;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.ImageOptions;
@@ -262,7 +263,7 @@ class CompetingImageClientsTest {
             IoCtx io = client.rados.ioCtx("rbd").withTimeout(Duration.ofSeconds(2));
             Image image = Rbd.of(io).open("disk");
             image.write(0, Bytes.zeros(SIZE));
-            OsdMap map = RadosInternals.osdMap(client.rados);
+            OsdMap map = ClusterAccess.osdMap(client.rados);
             ToIntFunction<String> primary =
                     name -> map.pgToUpActing(map.objectToPg(io.poolId(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of(name)))
                             .actingPrimary();
@@ -284,7 +285,7 @@ class CompetingImageClientsTest {
                     .isInstanceOf(RadosException.TimedOut.class);
             assertThatThrownBy(() -> image.createSnapshot("early")).hasMessageContainingAll("ETIMEDOUT", "rbd_data.");
             world.cluster.network().heal();
-            RadosInternals.awaitEvent(io, new CompletableFuture<>(), Duration.ofMinutes(1));
+            CallSeries.awaitEvent(io, new CompletableFuture<>(), Duration.ofMinutes(1));
             image.createSnapshot("later");
             image.close();
         });

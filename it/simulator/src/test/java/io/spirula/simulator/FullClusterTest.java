@@ -12,7 +12,7 @@ import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
 import io.spirula.osd.store.ObjectStore;
 import java.time.Duration;
@@ -85,7 +85,7 @@ class FullClusterTest extends ClusterScenario {
 
     /** Returns the errno of a write with FULL_TRY, or 0. */
     private CompletableFuture<Integer> attempt(int object, WriteOperation operation) {
-        return RadosInternals.operate(io, name(object), operation, OsdOp.FLAG_FULL_TRY)
+        return RawOperations.operate(io, name(object), operation, OsdOp.FLAG_FULL_TRY)
                 .handle((_, error) -> error == null
                         ? 0
                         : RadosException.of(error.getCause() == null ? error : error.getCause())

@@ -7,13 +7,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.HeldLock;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.OperationListener;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.Watch;
 import io.spirula.librados.striper.StripeLayout;
 import io.spirula.librados.striper.Striper;
@@ -177,7 +177,7 @@ class GivingUpTest extends ErasureScenario {
                     await(io.breakLock(object, LOCK.name(), locker));
                 }
             }
-            assertThat(RadosInternals.isIdle(rados))
+            assertThat(ClientBootstrap.isIdle(rados))
                     .as("%s has left nothing", object)
                     .isTrue();
             assertThat(observed).as("unfinished observations of %s", object).isZero();

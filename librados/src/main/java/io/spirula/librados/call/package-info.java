@@ -1,2 +1,2 @@
-/** The parts of a call that need no client: checks of arguments, the throttle, and the way of callbacks. */
+/** The parts of a call that need no client: checks, limits, interrupts, and the delivery of callbacks. */
 package io.spirula.librados.call;

@@ -1,6 +1,6 @@
 package io.spirula.librados.striper;
 
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.IoCtxRuntime;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -24,7 +24,7 @@ final class DownloadSubscription implements Flow.Subscription {
         this.parts = parts;
         this.progress = progress;
         this.subscriber = subscriber;
-        steps = new StepSequence(RadosInternals.handlers(parts.io), error -> end(() -> subscriber.onError(error)));
+        steps = new StepSequence(IoCtxRuntime.handlers(parts.io), error -> end(() -> subscriber.onError(error)));
     }
 
     void start() {

@@ -1,8 +1,9 @@
 package io.spirula.librados.striper;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.HeldLock;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.IoCtxRuntime;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ final class ReadAhead {
     private static final int FIRST_BYTES = 128 << 10;
 
     final StripeLayout layout;
-    private final RadosInternals.Series<Void> series;
+    private final CallSeries<Void> series;
     private final StripedParts parts;
     /** The lock that excludes uploads, truncation and removal; null in a snapshot, which never changes. */
     private final @Nullable HeldLock lock;
@@ -28,7 +29,7 @@ final class ReadAhead {
     private @Nullable CompletableFuture<Void> released;
 
     private ReadAhead(StripedParts parts, StripedHeader header, @Nullable HeldLock lock) {
-        series = new RadosInternals.Series<>(parts.io);
+        series = new CallSeries<>(parts.io);
         this.parts = parts.in(series);
         this.lock = lock;
         layout = header.layout();
@@ -36,7 +37,7 @@ final class ReadAhead {
     }
 
     static CompletableFuture<ReadAhead> open(StripedParts parts) {
-        if (RadosInternals.isAtSnapshot(parts.io)) {
+        if (IoCtxRuntime.isAtSnapshot(parts.io)) {
             return parts.header().thenApply(header -> new ReadAhead(parts, header, null));
         }
         return parts.lockShared()
@@ -119,7 +120,7 @@ final class ReadAhead {
 
     /** Releases the lock and waits for that, also on a thread that has been interrupted. */
     void closeBlocking() {
-        RadosInternals.awaitCleanup(parts.io, this::close);
+        CallSeries.awaitCleanup(parts.io, this::close);
     }
 
     /** Fails the reads that have not been sent. */

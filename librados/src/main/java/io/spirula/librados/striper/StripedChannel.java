@@ -10,8 +10,10 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.call.Interrupts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -38,7 +40,7 @@ import java.util.function.Supplier;
 public final class StripedChannel implements SeekableByteChannel {
     private static final Set<OpenOption> SUPPORTED = Set.of(READ, WRITE, APPEND, CREATE, CREATE_NEW, TRUNCATE_EXISTING);
 
-    private final RadosInternals.Series<Void> series;
+    private final CallSeries<Void> series;
     private final StripedParts parts;
     private final boolean reads;
     private final boolean writes;
@@ -63,7 +65,7 @@ public final class StripedChannel implements SeekableByteChannel {
         if (!SUPPORTED.containsAll(options)) {
             throw new UnsupportedOperationException("an object cannot be opened with " + options);
         }
-        series = new RadosInternals.Series<>(parts.io);
+        series = new CallSeries<>(parts.io);
         this.parts = parts.in(series);
         appends = options.contains(APPEND);
         writes = appends || options.contains(WRITE);
@@ -71,10 +73,10 @@ public final class StripedChannel implements SeekableByteChannel {
         if (appends && (options.contains(READ) || options.contains(TRUNCATE_EXISTING))) {
             throw new IllegalArgumentException("APPEND cannot be combined with READ or TRUNCATE_EXISTING");
         }
-        if (writes && RadosInternals.isAtSnapshot(parts.io)) {
+        if (writes && IoCtxRuntime.isAtSnapshot(parts.io)) {
             throw RadosException.of(Errno.EROFS, "a snapshot cannot be changed: " + parts);
         }
-        ahead = writes ? RadosInternals.inSteps(() -> openForWriting(parts, options)) : ReadAhead.openBlocking(parts);
+        ahead = writes ? CallSeries.inSteps(() -> openForWriting(parts, options)) : ReadAhead.openBlocking(parts);
         behind = new WriteBehind(ahead.layout, parts.striper.parallelism, DataBufferPool.NONE);
         size = ahead.size();
         storedSize = size;
@@ -222,8 +224,8 @@ public final class StripedChannel implements SeekableByteChannel {
     private <T> T await(Supplier<CompletableFuture<T>> start) throws IOException {
         try {
             return checked(() -> parts.await(() -> {
-                if (RadosInternals.isInterrupted()) {
-                    throw RadosInternals.afterWrites(RadosException.of(Errno.EINTR, "interrupted"));
+                if (Interrupts.isInterrupted()) {
+                    throw CallSeries.afterWrites(RadosException.of(Errno.EINTR, "interrupted"));
                 }
                 CompletableFuture<T> started = start.get();
                 step = started;
@@ -239,7 +241,7 @@ public final class StripedChannel implements SeekableByteChannel {
         isClosed = true;
         series.withdraw();
         ahead.withdraw();
-        RadosInternals.awaitCleanup(
+        CallSeries.awaitCleanup(
                 parts.io,
                 () -> StripedParts.settled(step)
                         .thenCompose(v -> behind.settle())

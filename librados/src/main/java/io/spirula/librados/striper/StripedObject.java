@@ -2,9 +2,9 @@ package io.spirula.librados.striper;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.ObjectStat;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -117,7 +117,7 @@ public final class StripedObject {
         try (ReadableByteChannel source = Files.newByteChannel(file)) {
             return upload(source);
         } catch (ClosedByInterruptException e) {
-            throw RadosInternals.afterWrites(RadosException.of(Errno.EINTR, "interrupted", e));
+            throw CallSeries.afterWrites(RadosException.of(Errno.EINTR, "interrupted", e));
         }
     }
 

@@ -8,13 +8,15 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.CallSeries;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.HeldLock;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.ObjectOperation;
 import io.spirula.librados.ObjectStat;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.librados.WriteOperation;
@@ -57,8 +59,8 @@ final class StripedParts {
         this.striper = striper;
         this.name = name;
         this.io = io;
-        data = RadosInternals.onReactor(io);
-        despiteFull = RadosInternals.onReactor(io.withFullTry());
+        data = IoCtxRuntime.onReactor(io);
+        despiteFull = IoCtxRuntime.onReactor(io.withFullTry());
         first = name(name, 0);
     }
 
@@ -71,11 +73,11 @@ final class StripedParts {
     }
 
     <T> T await(Supplier<CompletableFuture<T>> series) {
-        return RadosInternals.await(io, series);
+        return CallSeries.await(io, series);
     }
 
     /** Returns the same object for the steps of a call that can be given up. */
-    StripedParts in(RadosInternals.Series<?> series) {
+    StripedParts in(CallSeries<?> series) {
         return new StripedParts(striper, name, series.io);
     }
 
@@ -85,7 +87,7 @@ final class StripedParts {
     }
 
     <T> T call(Function<StripedParts, CompletableFuture<T>> steps, Consumer<T> releaseIfLate) {
-        RadosInternals.Series<T> series = new RadosInternals.Series<>(io);
+        CallSeries<T> series = new CallSeries<>(io);
         return series.await(() -> steps.apply(in(series)), releaseIfLate);
     }
 
@@ -182,7 +184,7 @@ final class StripedParts {
      * @param extend whether to raise the size to the write's end
      */
     CompletableFuture<Void> prepareWrite(StripeLayout layout, long offset, int length, boolean extend) {
-        int alignment = RadosInternals.appendAlignment(io);
+        int alignment = ClusterAccess.appendAlignment(io);
         List<StripeLayout.Extent> checked = alignment == 0 ? List.of() : layout.extents(offset, length);
         return Futures.all(checked.stream()
                         .map(extent -> checkAppends(extent, alignment))
@@ -247,7 +249,7 @@ final class StripedParts {
         return data.operate(first, lock.guardedWrite()).thenCompose(held -> {
             Duration timeout = Collections.min(List.of(lock.check(), io.timeout()));
             return write(
-                    RadosInternals.onReactor(io.withTimeout(timeout)),
+                    IoCtxRuntime.onReactor(io.withTimeout(timeout)),
                     striper.layout,
                     block.offset(),
                     block.data(),
@@ -336,7 +338,7 @@ final class StripedParts {
 
     /** An erasure-coded pool without overwrites cannot truncate, so there the object is rewritten. */
     private CompletableFuture<Void> truncatePart(Bytes part, long size) {
-        if (RadosInternals.appendAlignment(io) == 0) {
+        if (ClusterAccess.appendAlignment(io) == 0) {
             return despiteFull.truncate(part, size);
         }
         CompletableFuture<Bytes> kept = size == 0 ? completedFuture(Bytes.EMPTY) : data.read(part, 0, (int) size);
@@ -421,7 +423,7 @@ final class StripedParts {
 
     /** Marks the failure of a series of writes as one that may have changed something. */
     static <T> CompletableFuture<T> afterWrites(CompletableFuture<T> series) {
-        return series.exceptionallyCompose(error -> failedFuture(RadosInternals.afterWrites(error)));
+        return series.exceptionallyCompose(error -> failedFuture(CallSeries.afterWrites(error)));
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.spirula.librados.striper;
 
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.HeldLock;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
 import java.util.Objects;
@@ -27,7 +29,7 @@ final class Upload {
     final WriteBehind blocks;
 
     /** Its future is for the upload's size. */
-    final RadosInternals.Series<Long> series;
+    final CallSeries<Long> series;
 
     /** The object for the steps that {@link #abort} withdraws, and for its own steps. */
     private final StripedParts parts;
@@ -41,18 +43,18 @@ final class Upload {
     private long reported = -1;
 
     Upload(StripedParts parts, LongConsumer progress) {
-        series = new RadosInternals.Series<>(parts.io);
+        series = new CallSeries<>(parts.io);
         this.parts = parts.in(series);
         forAbort = parts;
         this.progress = progress;
         layout = parts.striper.layout;
-        blocks = new WriteBehind(layout, parts.striper.parallelism, RadosInternals.uploadBuffers(parts.io));
+        blocks = new WriteBehind(layout, parts.striper.parallelism, IoCtxRuntime.uploadBuffers(parts.io));
     }
 
     /** Returns the error for a thread that has been interrupted between two steps. */
     RadosException interrupted() {
         RadosException error = RadosException.of(Errno.EINTR, "interrupted");
-        return lock == null ? error : RadosInternals.afterWrites(error);
+        return lock == null ? error : CallSeries.afterWrites(error);
     }
 
     /** Sends the buffered block. Completes when the next one may be sent. */
@@ -61,7 +63,7 @@ final class Upload {
     }
 
     private CompletableFuture<Void> send(WriteBehind.Block block) {
-        int alignment = RadosInternals.appendAlignment(parts.io);
+        int alignment = ClusterAccess.appendAlignment(parts.io);
         if (alignment != 0 && !layout.appendsAt(alignment)) {
             return CompletableFuture.failedFuture(RadosException.of(
                     Errno.EOPNOTSUPP,

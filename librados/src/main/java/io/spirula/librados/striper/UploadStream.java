@@ -1,8 +1,9 @@
 package io.spirula.librados.striper;
 
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.call.Interrupts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -79,7 +80,7 @@ public final class UploadStream extends OutputStream {
 
     private <T> T orAbort(Supplier<T> step) {
         try {
-            if (RadosInternals.isInterrupted()) {
+            if (Interrupts.isInterrupted()) {
                 throw upload.interrupted();
             }
             return step.get();
@@ -103,7 +104,7 @@ public final class UploadStream extends OutputStream {
     public void abort() {
         if (!hasEnded) {
             hasEnded = true;
-            RadosInternals.awaitCleanup(parts.io, upload::abort);
+            CallSeries.awaitCleanup(parts.io, upload::abort);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.librados.striper;
 
 import io.spirula.common.env.Futures;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.IoCtxRuntime;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -21,7 +21,7 @@ final class UploadSubscriber implements Flow.Subscriber<ByteBuffer> {
     UploadSubscriber(StripedParts parts, Upload upload) {
         this.upload = upload;
         result = upload.series.future();
-        steps = new StepSequence(RadosInternals.handlers(parts.io), this::abort);
+        steps = new StepSequence(IoCtxRuntime.handlers(parts.io), this::abort);
         // The application may complete the future itself, by a cancellation or a timeout.
         Futures.whenDone(result, (size, error) -> onError(error != null ? error : new CancellationException()));
     }

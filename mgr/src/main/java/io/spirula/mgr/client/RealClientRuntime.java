@@ -5,8 +5,8 @@ import io.spirula.common.env.FutureWaiter;
 import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ final class RealClientRuntime implements ClientRuntime {
 
     @Override
     public Rados connect(Config config) {
-        return RadosInternals.connect(config);
+        return ClientBootstrap.connect(config);
     }
 
     @Override

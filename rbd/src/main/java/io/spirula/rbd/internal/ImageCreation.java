@@ -8,9 +8,11 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.call.Interrupts;
 import io.spirula.librados.internal.RadosCalls;
 import java.util.HexFormat;
 import java.util.function.Consumer;
@@ -29,7 +31,7 @@ public record ImageCreation(RbdPoolNamespace pool, String name, ImageLayout layo
     public void create(long sizeBytes, Consumer<ImageHeader> initializer) {
         IoCtx data = dataPool.isEmpty()
                 ? pool.io()
-                : RadosInternals.inPool(pool.io(), pool.rados().poolId(dataPool));
+                : IoCtxRuntime.inPool(pool.io(), pool.rados().poolId(dataPool));
         if ((features & ImageHeader.OBJECT_MAP) != 0) {
             ObjectMap.checkSize(layout.objectCount(sizeBytes));
         }
@@ -48,7 +50,7 @@ public record ImageCreation(RbdPoolNamespace pool, String name, ImageLayout layo
         } catch (RuntimeException e) {
             try {
                 ImageHeader failed = new ImageHeader(pool.withFullTry(), image.id());
-                RadosInternals.despiteInterrupt(
+                Interrupts.runDespite(
                         () -> new ImageRemoval(pool.clock(), () -> false).removeNamed(failed, name, done -> {}));
             } catch (RadosException alsoFailed) {
                 e.addSuppressed(alsoFailed);
@@ -88,14 +90,14 @@ public record ImageCreation(RbdPoolNamespace pool, String name, ImageLayout layo
     }
 
     private void preparePools(IoCtx data) {
-        OsdMap map = RadosInternals.latestOsdMap(pool.rados());
+        OsdMap map = ClusterAccess.latestOsdMap(pool.rados());
         PgPool own = map.pool(pool.io().poolId());
         refuseIf(
                 own != null && !own.isReplicated(),
                 Errno.EOPNOTSUPP,
                 "an erasure-coded pool can only be the data pool of an image");
         refuseIf(
-                RadosInternals.appendAlignment(data) != 0,
+                ClusterAccess.appendAlignment(data) != 0,
                 Errno.EOPNOTSUPP,
                 "pool '" + data.poolName() + "' needs allow_ec_overwrites");
         refuseIf(!data.snapshots().isEmpty(), Errno.EINVAL, "pool '" + data.poolName() + "' has pool snapshots");

@@ -8,8 +8,8 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
+import io.spirula.librados.call.Interrupts;
 import io.spirula.librados.internal.RadosCalls;
 import java.time.Duration;
 import java.time.Instant;
@@ -152,14 +152,14 @@ public record ImageDirectory(RbdPoolNamespace pool) {
                         in -> in.string(from).string(to).string(image.id()));
             }
         } catch (RadosException e) {
-            RadosInternals.despiteInterrupt(() -> {
+            Interrupts.runDespite(() -> {
                 if (!e.mayHaveWritten() && !listedId(to).equals(image.id())) {
                     unpublish(image, to);
                 }
             });
             throw e;
         }
-        RadosInternals.despiteInterrupt(() -> {
+        Interrupts.runDespite(() -> {
             unpublish(image, from);
             new ImageWatcherNotifier(image).headerChanged();
         });

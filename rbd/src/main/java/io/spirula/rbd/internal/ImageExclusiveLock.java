@@ -5,11 +5,12 @@ import io.spirula.common.pg.LockInfo;
 import io.spirula.common.pg.LockType;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.LockRequest;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.Watch;
+import io.spirula.librados.call.Interrupts;
 import io.spirula.librados.internal.RadosCalls;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseab
         }
         IoCtx io = image.pool().io();
         ImageExclusiveLock lock = new ImageExclusiveLock(
-                image, io.watch(image.header(), (RadosInternals.ReactorWatchHandler) notification -> {}));
+                image, io.watch(image.header(), (IoCtxRuntime.ReactorWatchHandler) notification -> {}));
         try {
             io.lockExclusive(Bytes.of(image.header()), request(image, lock.watch));
             return lock;
@@ -117,7 +118,7 @@ record ImageExclusiveLock(ImageHeader image, Watch watch) implements AutoCloseab
      */
     @Override
     public void close() {
-        RadosInternals.despiteInterrupt(this::release);
+        Interrupts.runDespite(this::release);
     }
 
     private void release() {

@@ -4,10 +4,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.PoolUsage;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -106,7 +107,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
     private static long objectsIn(RbdPoolNamespace pool) {
         String name = pool.io().poolName();
         PoolUsage usage = pool.rados().poolUsage(List.of(name));
-        return RadosInternals.statistics(usage, name).stats().get(ObjectStats.Counter.OBJECTS);
+        return ClusterAccess.statistics(usage, name).stats().get(ObjectStats.Counter.OBJECTS);
     }
 
     /**
@@ -161,7 +162,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
                 started.accept(count++);
                 Bytes name = Bytes.of(names.next());
                 removals.add(
-                        () -> RadosCalls.ifAbsent(RadosInternals.onReactor(io).remove(name), CompletableFuture::allOf));
+                        () -> RadosCalls.ifAbsent(IoCtxRuntime.onReactor(io).remove(name), CompletableFuture::allOf));
             }
         }
     }

@@ -5,7 +5,7 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.call.Interrupts;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
@@ -112,7 +112,7 @@ public record ImageOperations(OpenImage open) {
     public void changeUnlocked(Consumer<ImageHeader> change) {
         open.checkWritable();
         change.accept(open.header);
-        RadosInternals.despiteInterrupt(new ImageWatcherNotifier(open.header)::headerChanged);
+        Interrupts.runDespite(new ImageWatcherNotifier(open.header)::headerChanged);
     }
 
     private CloneDetacher detacher() {

@@ -6,9 +6,10 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.call.Interrupts;
 import java.util.function.LongFunction;
 
 /**
@@ -88,7 +89,7 @@ public record ImageSnapshots(ImageHeader image) {
         try {
             IoCtx io = image.pool().io();
             for (long poolId :
-                    RadosInternals.latestOsdMap(image.pool().rados()).pools().keySet()) {
+                    ClusterAccess.latestOsdMap(image.pool().rados()).pools().keySet()) {
                 RbdPoolNamespace pool = image.pool().other(poolId, io.namespace());
                 if (pool != null
                         && pool.find(
@@ -107,7 +108,7 @@ public record ImageSnapshots(ImageHeader image) {
             state = UNPROTECTED;
         } finally {
             int reached = state;
-            RadosInternals.despiteInterrupt(() -> setProtection(id, reached));
+            Interrupts.runDespite(() -> setProtection(id, reached));
         }
     }
 

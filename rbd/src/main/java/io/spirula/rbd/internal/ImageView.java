@@ -9,9 +9,10 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.rbd.internal.ImageLayout.ObjectExtent;
 import java.util.ArrayList;
@@ -235,7 +236,7 @@ public record ImageView(
     }
 
     AsyncIoCtx objects() {
-        return RadosInternals.onReactor(data);
+        return IoCtxRuntime.onReactor(data);
     }
 
     /** Returns the part of an extent that has the parent's data while its object does not exist. May be empty. */
@@ -314,7 +315,7 @@ public record ImageView(
                                     stored.slice(from, length).copyTo(array, (int) (offset - targetOffset)));
                 });
         return RadosCalls.ifAbsent(own, () -> {
-            RadosInternals.requirePool(data);
+            ClusterAccess.requirePool(data);
             ifMissing.run();
             List<CompletableFuture<Void>> reads = new ArrayList<>();
             layout.forEachPart(
@@ -327,7 +328,7 @@ public record ImageView(
     /** Returns all versions of an object, the oldest first. */
     CompletableFuture<ObjectVersions> versions(long object) {
         return RadosCalls.ifAbsent(objects().listSnaps(objectName(object)).thenApply(ObjectVersions::new), () -> {
-            RadosInternals.requirePool(data);
+            ClusterAccess.requirePool(data);
             return CompletableFuture.completedFuture(ObjectVersions.NONE);
         });
     }

@@ -5,8 +5,9 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.NotifyReplies;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.call.Interrupts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -80,7 +81,7 @@ public record ImageWatcherNotifier(ImageHeader image) {
 
     private CompletableFuture<NotifyReplies> announce(Consumer<Encoder> payload) {
         Bytes message = new Encoder().struct(6, 1, payload).toBytes();
-        return RadosInternals.onReactor(image.pool().io())
+        return IoCtxRuntime.onReactor(image.pool().io())
                 .notify(Bytes.of(image.header()), message, RbdPoolNamespace.NOTIFY_TIMEOUT);
     }
 
@@ -99,7 +100,7 @@ public record ImageWatcherNotifier(ImageHeader image) {
             }
             return work.getAsLong();
         } finally {
-            RadosInternals.despiteInterrupt(() -> image.notifyWatchers(UNQUIESCE, id));
+            Interrupts.runDespite(() -> image.notifyWatchers(UNQUIESCE, id));
         }
     }
 

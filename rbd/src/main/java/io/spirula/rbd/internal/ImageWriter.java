@@ -6,8 +6,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.CallSeries;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.rbd.internal.ImageLayout.ObjectExtent;
@@ -168,7 +169,7 @@ final class ImageWriter {
             ImageWriter own = new ImageWriter(this, changes);
             layout.forEachExtent(offset, length, extent -> changes.add(() -> change.apply(own, extent)));
         } catch (RadosException e) {
-            throw RadosInternals.afterWrites(e);
+            throw CallSeries.afterWrites(e);
         }
     }
 
@@ -215,7 +216,7 @@ final class ImageWriter {
                     }
                     WriteOperation operation = new WriteOperation();
                     operation.exec("rbd", "copyup", data.slice(0, end));
-                    AsyncIoCtx io = RadosInternals.onReactor(view.data().withSnapContext(SnapContext.EMPTY));
+                    AsyncIoCtx io = IoCtxRuntime.onReactor(view.data().withSnapContext(SnapContext.EMPTY));
                     return markEverywhere(object)
                             .thenCompose(marked -> unanswered.send(io, view.objectName(object), operation));
                 });

@@ -7,8 +7,8 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.pg.LockInfo;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.Watch;
 import io.spirula.librados.internal.RadosCalls;
 import java.time.Duration;
@@ -136,6 +136,6 @@ final class ManagedLock {
 
     private CompletableFuture<Void> unlock(Bytes object, String cookie) {
         return RadosCalls.ifAbsent(
-                RadosInternals.onReactor(io).unlock(object, ImageHeader.LOCK, cookie), CompletableFuture::allOf);
+                IoCtxRuntime.onReactor(io).unlock(object, ImageHeader.LOCK, cookie), CompletableFuture::allOf);
     }
 }

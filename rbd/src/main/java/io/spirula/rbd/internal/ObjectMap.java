@@ -8,8 +8,8 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.LockType;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.LockRequest;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
 import java.util.concurrent.CompletableFuture;
@@ -141,6 +141,6 @@ final class ObjectMap {
         Encoder input = new Encoder().u64(object).u64(object + 1).u8(state).bool(expected != ANY);
         operation.exec("rbd", "object_map_update", (expected == ANY ? input : input.u8(expected)).toBytes());
         return CompletableFuture.allOf(
-                RadosInternals.onReactor(image.pool().io()).operate(Bytes.of(image.objectMap(snapshot)), operation));
+                IoCtxRuntime.onReactor(image.pool().io()).operate(Bytes.of(image.objectMap(snapshot)), operation));
     }
 }

@@ -9,10 +9,12 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.CallSeries;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.Notification;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.Watch;
+import io.spirula.librados.call.Interrupts;
 import io.spirula.librados.internal.RadosCalls;
 import java.time.Duration;
 import java.util.Objects;
@@ -182,13 +184,13 @@ public final class OpenImage implements AutoCloseable {
                 work.accept(current);
             } catch (RadosException e) {
                 if (e.mayHaveWritten()) {
-                    unanswered.add(RadosInternals.onReactor(pool.io()), Bytes.of(header.header()));
+                    unanswered.add(IoCtxRuntime.onReactor(pool.io()), Bytes.of(header.header()));
                 }
                 throw e;
             } finally {
                 headerVersion.incrementAndGet();
                 hasUnannouncedChange = true;
-                RadosInternals.awaitCleanup(pool.io(), this::settle);
+                CallSeries.awaitCleanup(pool.io(), this::settle);
             }
         });
     }
@@ -260,7 +262,7 @@ public final class OpenImage implements AutoCloseable {
         }
         HeaderWatcher fresh = new HeaderWatcher();
         watcher = fresh;
-        AsyncIoCtx io = RadosInternals.onReactor(pool.io().withFullTry());
+        AsyncIoCtx io = IoCtxRuntime.onReactor(pool.io().withFullTry());
         Futures.forward(
                 release()
                         .thenCompose(released -> io.watch(Bytes.of(header.header()), fresh))
@@ -280,7 +282,7 @@ public final class OpenImage implements AutoCloseable {
                 (done, error) -> {
                     if (error != null
                             && RadosException.of(error).is(Errno.ETIMEDOUT)) { // The next call reports other errors.
-                        RadosInternals.reactor(pool.io()).schedule(RETRY, this::renewWatchSoon);
+                        IoCtxRuntime.reactor(pool.io()).schedule(RETRY, this::renewWatchSoon);
                     }
                 });
     }
@@ -289,7 +291,7 @@ public final class OpenImage implements AutoCloseable {
     private CompletableFuture<Void> runAlone(Supplier<CompletableFuture<Void>> requests) {
         AsyncReadWriteLock.Ticket ticket = gate.request(true);
         return ticket.granted
-                .thenCompose(granted -> RadosInternals.startDespiteInterrupt(requests))
+                .thenCompose(granted -> Interrupts.callDespite(requests))
                 .whenComplete((done, error) -> ticket.close());
     }
 
@@ -346,14 +348,14 @@ public final class OpenImage implements AutoCloseable {
                             ? CompletableFuture.allOf()
                             : last.registered.thenCompose(Watch::closeAsync);
                 });
-        RadosInternals.awaitCleanup(pool.io(), () -> CompletableFuture.allOf(released, unwatched));
+        CallSeries.awaitCleanup(pool.io(), () -> CompletableFuture.allOf(released, unwatched));
     }
 
     /**
      * Handles the notifications of other clients. Like Linux, it refuses requests to resize, take snapshots and so on.
      * Their senders then ask for the lock, and do the work themselves.
      */
-    private final class HeaderWatcher implements RadosInternals.ReactorWatchHandler {
+    private final class HeaderWatcher implements IoCtxRuntime.ReactorWatchHandler {
         private final CompletableFuture<Watch> registered = new CompletableFuture<>();
         private volatile @Nullable Watch watch;
         private volatile boolean isLost;

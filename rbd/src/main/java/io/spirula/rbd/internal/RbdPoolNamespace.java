@@ -8,11 +8,12 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
 import io.spirula.common.pg.NotifyReplies;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.IoCtx;
+import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.OperationResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.librados.WriteOperation;
@@ -60,15 +61,15 @@ public record RbdPoolNamespace(
     }
 
     Rados rados() {
-        return RadosInternals.rados(io);
+        return IoCtxRuntime.rados(io);
     }
 
     public Clock clock() {
-        return RadosInternals.reactor(io).clock();
+        return IoCtxRuntime.reactor(io).clock();
     }
 
     RandomGenerator random() {
-        return RadosInternals.random(io);
+        return IoCtxRuntime.random(io);
     }
 
     /** Returns the same namespace for removals, which must not wait for space in a full pool. */
@@ -78,18 +79,18 @@ public record RbdPoolNamespace(
 
     /** Waits for requests that have their own timeouts. */
     <T> T await(CompletableFuture<T> requests) {
-        return RadosInternals.await(io, () -> requests);
+        return CallSeries.await(io, () -> requests);
     }
 
     /** Waits for an event, and returns false if it has not happened within the timeout. */
     boolean await(CompletableFuture<?> event, Duration timeout) {
-        return RadosInternals.awaitEvent(io, event, timeout);
+        return CallSeries.awaitEvent(io, event, timeout);
     }
 
     /** Returns a namespace of another pool, or null if that pool has been deleted. */
     public @Nullable RbdPoolNamespace other(long pool, Bytes namespace) {
         return RadosCalls.orNull(
-                () -> new RbdPoolNamespace(RadosInternals.inPool(io, pool).withNamespace(namespace), queries, tenants));
+                () -> new RbdPoolNamespace(IoCtxRuntime.inPool(io, pool).withNamespace(namespace), queries, tenants));
     }
 
     /**
@@ -199,7 +200,7 @@ public record RbdPoolNamespace(
         String ofPool =
                 page == null ? null : page.map(Decoder::string, Decoder::string).get(key);
         return ofPool == null || ofPool.isEmpty()
-                ? RadosInternals.config(io).get(option).toString()
+                ? IoCtxRuntime.config(io).get(option).toString()
                 : ofPool;
     }
 }

@@ -2,8 +2,9 @@ package io.spirula.rbd.internal;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.IoCtx;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.call.Interrupts;
 import io.spirula.librados.internal.RadosCalls;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -15,14 +16,14 @@ final class RequestWindow implements AutoCloseable {
     private static final int BYTES_MAX = 32 << 20;
 
     private final IoCtx io;
-    private final RadosInternals.Series<Void> series;
+    private final CallSeries<Void> series;
     private final int capacity;
     private final ArrayDeque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
 
     /** Creates a window for requests that need up to {@code requestBytes} of memory each. */
     RequestWindow(IoCtx io, long requestBytes) {
         this.io = io;
-        series = new RadosInternals.Series<>(io);
+        series = new CallSeries<>(io);
         capacity = Math.clamp(BYTES_MAX / Math.max(1, requestBytes), 1, REQUESTS_MAX);
     }
 
@@ -33,9 +34,9 @@ final class RequestWindow implements AutoCloseable {
 
     /** Starts a request when there is room for it. Throws the error of an earlier request instead, if there is one. */
     void add(Supplier<CompletableFuture<?>> request) {
-        RadosCalls.refuseIf(RadosInternals.isInterrupted(), Errno.EINTR, "interrupted");
+        RadosCalls.refuseIf(Interrupts.isInterrupted(), Errno.EINTR, "interrupted");
         if (inFlight.size() == capacity) {
-            RadosInternals.await(io, () -> inFlight.element());
+            CallSeries.await(io, () -> inFlight.element());
             inFlight.remove();
         }
         inFlight.add(request.get());
@@ -46,14 +47,14 @@ final class RequestWindow implements AutoCloseable {
     public void close() {
         CompletableFuture<Void> all = Futures.all(inFlight);
         try {
-            RadosInternals.await(io, () -> all);
+            CallSeries.await(io, () -> all);
         } finally {
             if (!all.isDone()) {
                 series.withdraw();
             }
             while (!all.isDone()) {
                 RadosCalls.ignoring(
-                        Errno.EINTR, () -> RadosInternals.awaitCleanup(io, () -> all.handle((done, error) -> true)));
+                        Errno.EINTR, () -> CallSeries.awaitCleanup(io, () -> all.handle((done, error) -> true)));
             }
         }
     }

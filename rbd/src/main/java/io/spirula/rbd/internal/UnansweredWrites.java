@@ -5,8 +5,9 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.CallSeries;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ final class UnansweredWrites {
     private long count;
 
     synchronized void add(AsyncIoCtx io, Bytes object) {
-        objects.put(object, new Write(RadosInternals.outsideOfSeries(io), ++count));
+        objects.put(object, new Write(CallSeries.outsideOfSeries(io), ++count));
     }
 
     /** Sends a write, and remembers its object if it times out. */
@@ -44,7 +45,7 @@ final class UnansweredWrites {
     CompletableFuture<Void> flush() {
         List<CompletableFuture<Void>> barriers = new ArrayList<>();
         copy().forEach((object, write) -> {
-            CompletableFuture<?> barrier = RadosInternals.operate(
+            CompletableFuture<?> barrier = RawOperations.operate(
                     write.io, object, new WriteOperation().assertExists(), OsdOp.FLAG_RWORDERED | OsdOp.FLAG_FULL_TRY);
             barriers.add(RadosCalls.ifAbsent(CompletableFuture.allOf(barrier), CompletableFuture::allOf)
                     .thenRun(() -> forget(object, write)));

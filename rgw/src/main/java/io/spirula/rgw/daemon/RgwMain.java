@@ -35,10 +35,10 @@ import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityType;
 import io.spirula.console.s3.GatewayEndpoint;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.store.GatewayStore;
@@ -264,7 +264,7 @@ public final class RgwMain {
         try {
             do {
                 NettyReactor reactor = newReactor();
-                RadosEnvironment environment = RadosInternals.lendingEnvironment(reactor, buffers);
+                RadosEnvironment environment = ClientBootstrap.lendingEnvironment(reactor, buffers);
                 // Only one thread may change a configuration, and each client does that for the monitors.
                 clients.add(connect(clients.isEmpty() ? config : config.with(Map.of()), environment));
                 if (all.isEmpty()) {
@@ -300,12 +300,12 @@ public final class RgwMain {
 
     private CrashReporter.MonitorAccess monitorAccess() {
         List<MonInfo> monitors = InitialMonitors.find(config, new SystemNameService(LOOKUP_TIMEOUT));
-        return new CrashReporter.MonitorAccess(config, RadosInternals.keyring(config), monitors);
+        return new CrashReporter.MonitorAccess(config, ClientBootstrap.keyring(config), monitors);
     }
 
     private Rados connect(Config own, RadosEnvironment environment) {
         try {
-            return RadosInternals.connect(own, environment);
+            return ClientBootstrap.connect(own, environment);
         } catch (ConfigException e) {
             throw config.get(MON_HOST).isEmpty()
                     ? new ConfigException(e.getMessage() + "; without a cluster, use --standalone DIR", e)

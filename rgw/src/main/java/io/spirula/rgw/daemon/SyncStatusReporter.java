@@ -3,8 +3,8 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
@@ -47,7 +47,7 @@ record SyncStatusReporter(
         RealmMembership membership = site.membership();
         if (!membership.isInRealm()) {
             if (reportsProblems) {
-                RadosInternals.reportService(rados, "rgw", new MgrOpen.Service(metadata, status));
+                ClusterAccess.reportService(rados, "rgw", new MgrOpen.Service(metadata, status));
             }
             return;
         }
@@ -62,6 +62,6 @@ record SyncStatusReporter(
                 "sync_status",
                 SyncStatusDocument.write(JsonFormatter.compact(), membership, site.status())
                         .toString());
-        RadosInternals.reportService(rados, "rgw", new MgrOpen.Service(all, status));
+        ClusterAccess.reportService(rados, "rgw", new MgrOpen.Service(all, status));
     }
 }

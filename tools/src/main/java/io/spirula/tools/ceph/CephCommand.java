@@ -4,10 +4,11 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClientBootstrap;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
@@ -158,7 +159,7 @@ public final class CephCommand {
     /** Connects to the cluster. An error message begins like that of upstream Ceph. */
     private Rados connect() {
         try {
-            return RadosInternals.connect(options.config);
+            return ClientBootstrap.connect(options.config);
         } catch (ConfigException e) {
             TypedCommandResolver.suggestion(BuiltInCommands.ALL, options.words).ifPresent(err::println);
             throw e;
@@ -223,7 +224,7 @@ public final class CephCommand {
         print(link.send(CommandTarget.MONITORS, STATUS, Bytes.EMPTY), "", false);
         out.println();
         BlockingQueue<LogEntry> lines = new ArrayBlockingQueue<>(LOG_LINES);
-        RadosInternals.watchLog(rados, level, line -> {
+        ClusterAccess.watchLog(rados, level, line -> {
             if (!lines.offer(line)) {
                 lines.poll(); // If the output is read too slowly, the oldest entries are dropped.
                 lines.offer(line);

@@ -11,9 +11,9 @@ import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.store.ProgressPrinter;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.mgr.volumes.client.MdsClient;
 import io.spirula.mon.fs.FsLookup;
 import java.io.IOException;
@@ -60,7 +60,7 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
     /** Runs a command through a second client, because all commands of a client have the same timeout. */
     private CommandResult tellOsdPatiently(int osd, String json, Bytes input) {
         String timeout = Long.toString(LongRunningCommands.TIMEOUT.toSeconds());
-        try (Rados patient = RadosInternals.connect(config.withDefaults(Map.of("rados_osd_op_timeout", timeout)))) {
+        try (Rados patient = ClientBootstrap.connect(config.withDefaults(Map.of("rados_osd_op_timeout", timeout)))) {
             Supplier<String> poll = () -> {
                 rados.osdCommand(osd, CommandJson.write(Map.of("prefix", "version")), Bytes.EMPTY);
                 return "osd." + osd + " is still working";

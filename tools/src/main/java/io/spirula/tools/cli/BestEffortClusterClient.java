@@ -1,8 +1,8 @@
 package io.spirula.tools.cli;
 
 import io.spirula.common.config.Config;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public record BestEffortClusterClient(Supplier<Config> config, Duration timeout)
     public <T> Optional<T> ask(Query<T> query) {
         FutureTask<T> answer = new FutureTask<>(() -> {
             Config loaded = config.get();
-            try (Rados rados = RadosInternals.connect(loaded)) {
+            try (Rados rados = ClientBootstrap.connect(loaded)) {
                 return query.run(rados, loaded);
             }
         });

@@ -10,10 +10,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.types.EntityName;
 import io.spirula.host.setup.ClusterCommandClient;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
                 throw new DeployException("there is no " + conf + " on this host: run 'spirula bootstrap' to create a"
                         + " cluster, or this command on a host that has a monitor. For 'spirula server', use 'ceph'");
             }
-            rados = RadosInternals.connect(Config.of(EntityName.client("admin"), CephConf.load(conf))
+            rados = ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(conf))
                     .with(Map.of("client_mount_timeout", "15", "rados_mon_op_timeout", "30")));
         }
         return rados;

@@ -9,11 +9,12 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Futures;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.store.DirectoryFsync;
+import io.spirula.librados.ClientBootstrap;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.mon.backup.MonStoreBackup;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
@@ -53,12 +54,12 @@ public record ClusterBackupFile(
     static ClusterBackupFile take(Config config) {
         try (NettyReactor reactor = NettyReactor.start("backup")) {
             RadosEnvironment environment = RadosEnvironment.on(reactor);
-            try (Rados rados = RadosInternals.connect(config, environment)) {
+            try (Rados rados = ClientBootstrap.connect(config, environment)) {
                 CommandResult answer = rados.monCommand("{\"prefix\":\"mon backup\"}");
                 if (answer.code() < 0) {
                     throw new ConfigException("the monitors refuse the backup: " + answer.status());
                 }
-                boolean hasGateway = RadosInternals.latestOsdMap(rados).poolId(GatewayPools.META) >= 0;
+                boolean hasGateway = ClusterAccess.latestOsdMap(rados).poolId(GatewayPools.META) >= 0;
                 return new ClusterBackupFile(
                         MonStoreBackup.decode(answer.output()), hasGateway ? take(rados, environment) : null);
             }

@@ -8,9 +8,9 @@ import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.stats.PoolStats;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.ClusterStat;
 import io.spirula.librados.PoolUsage;
-import io.spirula.librados.RadosInternals;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.stream.Stream;
@@ -76,7 +76,7 @@ final class DfCommand {
         TextTable table = new TextTable("POOL_NAME");
         columns(PoolStats.ZERO, 0).forEach(c -> table.column(c.heading, TextTable.Align.RIGHT, TextTable.Align.RIGHT));
         for (String pool : pools) {
-            Stream<PoolStatColumn> cells = columns(RadosInternals.statistics(usage, pool), usage.usedBytes(pool));
+            Stream<PoolStatColumn> cells = columns(ClusterAccess.statistics(usage, pool), usage.usedBytes(pool));
             table.row(Stream.concat(Stream.of(pool), cells.map(PoolStatColumn::text))
                     .toList());
         }
@@ -93,7 +93,7 @@ final class DfCommand {
         f.openObject("stats").openArray("pools");
         for (String pool : pools) {
             f.openObject("pool").put("name", pool).put("id", s.rados().poolId(pool));
-            figures(RadosInternals.statistics(usage, pool), usage.usedBytes(pool))
+            figures(ClusterAccess.statistics(usage, pool), usage.usedBytes(pool))
                     .forEach(n -> f.put(n.name, n.value));
             f.close();
         }

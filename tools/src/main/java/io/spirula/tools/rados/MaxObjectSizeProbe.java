@@ -2,9 +2,10 @@ package io.spirula.tools.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
 import java.util.OptionalLong;
 
@@ -51,13 +52,13 @@ record MaxObjectSizeProbe(IoCtx io, Bytes object) {
      * whether the OSD allows that size.
      */
     private WriteOperation extension(long sizeBytes) {
-        int alignment = RadosInternals.appendAlignment(io);
+        int alignment = ClusterAccess.appendAlignment(io);
         if (alignment == 0) {
             return new WriteOperation().write(sizeBytes - 1, Bytes.wrap(new byte[1]));
         }
         int lastStripeBytes = Math.floorMod(sizeBytes - 1, alignment) + 1;
         WriteOperation operation = new WriteOperation().writeFull(Bytes.EMPTY);
-        RadosInternals.announceTruncation(operation, sizeBytes - lastStripeBytes);
+        RawOperations.announceTruncation(operation, sizeBytes - lastStripeBytes);
         return operation.append(Bytes.wrap(new byte[lastStripeBytes]));
     }
 }

@@ -8,9 +8,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.tools.CommandFailed;
@@ -68,7 +69,7 @@ final class ObjectReplacement implements AutoCloseable {
         this.io = io;
         this.object = object;
         this.start = start;
-        alignment = Math.max(1, RadosInternals.appendAlignment(io));
+        alignment = Math.max(1, ClusterAccess.appendAlignment(io));
     }
 
     /** Tells whether an object is the remainder of an interrupted replacement. */
@@ -184,7 +185,7 @@ final class ObjectReplacement implements AutoCloseable {
         for (Decoder in = new Decoder(changes); in.hasRemaining(); ) {
             switch (in.u8()) {
                 case DATA -> write.write(in.u64(), in.bytes());
-                case XATTR -> RadosInternals.setXattr(write, in.bytes(), in.bytes());
+                case XATTR -> RawOperations.setXattr(write, in.bytes(), in.bytes());
                 case OMAP_HEADER -> write.setOmapHeader(in.bytes());
                 default -> write.setOmap(in.map(Decoder::bytes, Decoder::bytes));
             }

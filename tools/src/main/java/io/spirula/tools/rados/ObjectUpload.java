@@ -3,9 +3,9 @@ package io.spirula.tools.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.NumberFormats;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.ObjectStat;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.cli.TransferProgress;
@@ -46,7 +46,7 @@ final class ObjectUpload {
                 copy(in, Files.size(path));
             }
         } catch (RadosException e) {
-            int alignment = RadosInternals.appendAlignment(session.io());
+            int alignment = ClusterAccess.appendAlignment(session.io());
             String hint = e.is(Errno.EOPNOTSUPP) && alignment != 0
                     ? ": without allow_ec_overwrites, the pool only appends to whole stripes of " + alignment + " bytes"
                     : "";

@@ -1,9 +1,10 @@
 package io.spirula.tools.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ObjectStat;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -17,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 record PlainObject(IoCtx io, Bytes object, int removalFlags) implements PlainOrStripedObject {
     @Override
     public int blockBytes(long offset, int wantedBytes) {
-        int alignment = Math.max(1, RadosInternals.appendAlignment(io));
+        int alignment = Math.max(1, ClusterAccess.appendAlignment(io));
         return Math.ceilDiv(wantedBytes, alignment) * alignment;
     }
 
@@ -48,7 +49,7 @@ record PlainObject(IoCtx io, Bytes object, int removalFlags) implements PlainOrS
 
     @Override
     public void remove() {
-        RadosInternals.operate(io, object, new WriteOperation().remove(), removalFlags);
+        RawOperations.operate(io, object, new WriteOperation().remove(), removalFlags);
     }
 
     @Override

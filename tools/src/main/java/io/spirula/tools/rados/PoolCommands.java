@@ -6,9 +6,9 @@ import static io.spirula.tools.rados.RadosInvocation.fetch;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.librados.striper.Striper;
 import io.spirula.tools.CommandFailed;
@@ -150,7 +150,7 @@ final class PoolCommands {
         if (to.poolId() == from.poolId()) {
             throw new CommandFailed("cannot copy pool into itself");
         }
-        PgPool pool = RadosInternals.latestOsdMap(s.rados()).pool(from.poolId());
+        PgPool pool = ClusterAccess.latestOsdMap(s.rados()).pool(from.poolId());
         if (pool != null && pool.isUnmanagedSnapsMode() && !s.arguments().has("--yes-i-really-mean-it")) {
             throw new CommandFailed("pool " + from.poolName() + " has self-managed snapshots, such as those of RBD"
                     + " images, which the copy would lack; pass --yes-i-really-mean-it to copy it without them");

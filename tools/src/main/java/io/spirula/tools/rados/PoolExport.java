@@ -6,11 +6,11 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.store.AtomicFile;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectStat;
 import io.spirula.librados.OperationResult;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.librados.internal.RadosCalls;
@@ -79,7 +79,7 @@ final class PoolExport {
         OperationResult found = RadosInvocation.fetch(
                 "error reading " + object.name(), () -> RadosCalls.orNull(() -> io.operate(object.name(), start)));
         if (found == null) {
-            RadosInternals.requirePool(io);
+            ClusterAccess.requirePool(io);
             return;
         }
         ObjectId id = new ObjectId(

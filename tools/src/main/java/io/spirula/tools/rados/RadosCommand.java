@@ -5,10 +5,10 @@ import static io.spirula.tools.rados.RadosInvocation.fetch;
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
 import io.spirula.tools.cli.HelpHandler;
@@ -148,7 +148,7 @@ public final class RadosCommand {
 
     private static Rados connect(CommonOptions common) {
         try {
-            return RadosInternals.connect(common.config());
+            return ClientBootstrap.connect(common.config());
         } catch (RadosException e) {
             throw new CommandFailed("couldn't connect to cluster: " + CephStyleFormatting.error(e) + detail(e));
         }

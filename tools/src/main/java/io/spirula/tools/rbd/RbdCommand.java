@@ -7,10 +7,10 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.store.AtomicFile;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.Rbd;
 import io.spirula.tools.CommandFailed;
@@ -126,7 +126,7 @@ public final class RbdCommand {
 
     Rados rados() {
         if (rados == null) {
-            rados = RadosInternals.connect(config);
+            rados = ClientBootstrap.connect(config);
         }
         return rados;
     }

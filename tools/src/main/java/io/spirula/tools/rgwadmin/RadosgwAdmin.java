@@ -12,10 +12,10 @@ import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.RgwConf;
 import io.spirula.common.config.Setting;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserAdmin;
@@ -284,7 +284,7 @@ public final class RadosgwAdmin {
         } else {
             NettyReactor reactor = NettyReactor.start("radosgw-admin");
             RadosEnvironment environment = RadosEnvironment.on(reactor);
-            try (Rados rados = RadosInternals.connect(config, environment);
+            try (Rados rados = ClientBootstrap.connect(config, environment);
                     GatewayStore store =
                             AdminInvocation.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
                 runOn(store, reactor, config, command);

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -171,7 +171,7 @@ record ClusterStartupWaiter(ClusterDirectory clusterDir, List<DaemonProcess> dae
                         "" + Math.max(10, seconds),
                         "rados_osd_op_timeout",
                         "" + TIMEOUT.toSeconds()));
-        return RadosInternals.connect(config);
+        return ClientBootstrap.connect(config);
     }
 
     private static void requireRunning(List<DaemonProcess> wanted) {

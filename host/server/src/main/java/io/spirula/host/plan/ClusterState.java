@@ -9,8 +9,8 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Uuid;
 import io.spirula.crush.CrushMap;
 import io.spirula.librados.AsyncRados;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.CommandResult;
-import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -47,8 +47,7 @@ public record ClusterState(
         // The map is read last, so that it has every OSD that a record or a monitor's name refers to.
         return ask(rados, ClusterCommand.of("quorum_status"))
                 .thenCompose(status -> ask(rados, ClusterCommand.of("config-key dump", "key", RECORDS))
-                        .thenCompose(
-                                keys -> RadosInternals.latestOsdMap(rados).thenApply(map -> of(map, status, keys))))
+                        .thenCompose(keys -> ClusterAccess.latestOsdMap(rados).thenApply(map -> of(map, status, keys))))
                 .thenCompose(state -> PoolPlan.awaitsPgs(state)
                         ? PgSummary.read(rados).thenApply(state::withPgs)
                         : CompletableFuture.completedFuture(state))

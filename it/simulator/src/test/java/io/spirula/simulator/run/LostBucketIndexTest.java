@@ -13,7 +13,7 @@ import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketAdmin;
@@ -742,7 +742,7 @@ class LostBucketIndexTest {
         AsyncIoCtx data = pool(GatewayPools.DATA);
         for (int size = 2 << 20; size > 0; size /= 2) {
             WriteOperation fill = new WriteOperation().setOmap(Map.of(Bytes.of("fill" + size), Bytes.zeros(size)));
-            get(RadosInternals.operate(data, anchor, fill, OsdOp.FLAG_FULL_TRY).handle((result, error) -> true));
+            get(RawOperations.operate(data, anchor, fill, OsdOp.FLAG_FULL_TRY).handle((result, error) -> true));
         }
     }
 

@@ -5,10 +5,10 @@ import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,7 +58,7 @@ public final class CheckedLoad {
         }
         Config config = Config.of(EntityName.client("admin"), CephConf.load(Path.of(args[0])))
                 .with(Map.of("client_mount_timeout", "60", "rados_osd_op_timeout", PATIENCE_SECONDS));
-        try (Rados rados = RadosInternals.connect(config)) {
+        try (Rados rados = ClientBootstrap.connect(config)) {
             CheckedLoad load = new CheckedLoad(rados.ioCtx(args[1]), args[2]);
             System.exit(load.run(Long.parseLong(args[3]), Path.of(args[4])));
         }

@@ -6,9 +6,9 @@ import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
-import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.DataKey;
@@ -59,7 +59,7 @@ final class DiskGateway implements AutoCloseable {
 
     DiskGateway(DiskCluster cluster) throws IOException {
         RadosEnvironment environment = RadosEnvironment.on(reactor);
-        Rados rados = RadosInternals.connect(cluster.clientConfig(), environment);
+        Rados rados = ClientBootstrap.connect(cluster.clientConfig(), environment);
         started.push(rados);
         url = serve(await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT.withShardBytes(8000))));
     }

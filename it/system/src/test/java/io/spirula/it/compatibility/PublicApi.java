@@ -83,7 +83,8 @@ final class PublicApi {
             "testing/containers");
 
     /** The files in those packages that only Spirula's own modules use. */
-    private static final Set<String> INTERNAL = Set.of("RadosInternals", "package-info");
+    private static final Set<String> INTERNAL =
+            Set.of("CallSeries", "ClientBootstrap", "ClusterAccess", "IoCtxRuntime", "RawOperations", "package-info");
 
     /** The types with which applications extend the OSD. */
     private static final List<Class<?>> EXTENSIONS = List.of(

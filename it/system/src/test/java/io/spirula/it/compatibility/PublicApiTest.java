@@ -27,7 +27,7 @@ class PublicApiTest {
     void theApiShowsNoInternalTypes() throws IOException {
         assertThat(PublicApi.describe().stream()
                         .filter(PublicApi.namesOnlyApiTypes().negate()))
-                .as("signatures with types that PublicApi does not list: offer such methods in RadosInternals")
+                .as("signatures with types that PublicApi does not list: offer such methods in an internal class")
                 .isEmpty();
     }
 

@@ -7,7 +7,7 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.it.interop.Await;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.Rbd;
 import io.spirula.rbd.SnapshotInfo;
@@ -71,7 +71,7 @@ class ClusterConsoleTest {
     }
 
     private static OsdMap map() {
-        return RadosInternals.latestOsdMap(cluster.rados());
+        return ClusterAccess.latestOsdMap(cluster.rados());
     }
 
     private static PgPool pool(String name) {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.it.support.Tier;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.ClusterAccess;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ class ManagementApiTest {
 
         for (String zone : List.of("east", "west")) {
             Map<String, String> status = Map.of("sync_status", "{\"zone\":\"" + zone + "\"}");
-            RadosInternals.reportService(cluster.rados(), "rgw", new MgrOpen.Service(Map.of(), status));
+            ClusterAccess.reportService(cluster.rados(), "rgw", new MgrOpen.Service(Map.of(), status));
             // The command follows the report on the same connection.
             cluster.rados()
                     .mgrCommand(command, io.spirula.common.encoding.Bytes.EMPTY)
@@ -250,12 +250,12 @@ class ManagementApiTest {
                 "GET    | api/history?points=0 | | 400",
             })
     void aWrongRequestGetsAReasonInJsonAndChangesNothing(String method, String path, String body, int status) {
-        int epoch = RadosInternals.latestOsdMap(cluster.rados()).epoch();
+        int epoch = ClusterAccess.latestOsdMap(cluster.rados()).epoch();
         HttpResponse<String> answer = cluster.send(method, path, body == null ? "" : body, admin);
 
         assertEquals(status, answer.statusCode(), answer.body());
         assertFalse(ManagedCluster.json(answer.body()).path("detail").asText().isEmpty(), answer.body());
-        assertEquals(epoch, RadosInternals.latestOsdMap(cluster.rados()).epoch());
+        assertEquals(epoch, ClusterAccess.latestOsdMap(cluster.rados()).epoch());
     }
 
     @Test

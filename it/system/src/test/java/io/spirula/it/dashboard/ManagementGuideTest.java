@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.testing.InProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class ManagementGuideTest {
             assertThat(running.exitValue()).as(said).isZero();
             assertThat(said)
                     .contains("\"health_status\"", "pool 'photos' created", "\"pg_info\"", "[\"anna\",\"ben\"]");
-            assertThat(RadosInternals.latestOsdMap(rados).isIn(2)).isFalse();
+            assertThat(ClusterAccess.latestOsdMap(rados).isIn(2)).isFalse();
             assertThat(rados.pools()).contains("photos");
         }
     }

@@ -10,9 +10,9 @@ import io.spirula.it.interop.Await;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ class DamagedDatabaseTest {
     @BeforeEach
     void start() throws IOException {
         cluster = VstartCluster.start("--auth", "none");
-        rados = RadosInternals.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
+        rados = ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
         ceph("osd pool create P 4");
         ceph("osd pool set P pg_autoscale_mode off");
     }

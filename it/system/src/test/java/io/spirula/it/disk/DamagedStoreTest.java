@@ -11,9 +11,9 @@ import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.support.Seeds;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -104,7 +104,7 @@ class DamagedStoreTest {
         Random random = new Random(seed);
         try (VstartCluster cluster = VstartCluster.start("--auth", "none");
                 Rados rados =
-                        RadosInternals.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())))) {
+                        ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())))) {
             rados.createPool("P");
             IoCtx io = rados.ioCtx("P");
             for (int i = 0; i < OBJECTS; i++) {

@@ -11,8 +11,8 @@ import io.spirula.it.interop.MebibyteObjects;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ class FailingDiskTest {
         try (VstartCluster cluster = VstartCluster.start("--auth", "none")) {
             cluster.vstart("stop", "osd.0");
             try (SmallDisk disk = SmallDisk.mount(temp, cluster.directory().resolve("osd.0"), 320);
-                    Rados rados = RadosInternals.connect(
+                    Rados rados = ClientBootstrap.connect(
                             Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
                     DaemonRun osd = DaemonRun.start(
                             "ceph-osd",

@@ -11,9 +11,9 @@ import io.spirula.it.interop.MebibyteObjects;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +119,6 @@ class FullDiskTest {
     }
 
     private static Rados connect(Path conf) {
-        return RadosInternals.connect(Config.of(EntityName.client("admin"), CephConf.load(conf)));
+        return ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(conf)));
     }
 }

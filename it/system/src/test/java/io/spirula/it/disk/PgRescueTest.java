@@ -14,9 +14,9 @@ import io.spirula.it.interop.Shell;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.osd.store.extent.StoreFsck;
 import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import io.spirula.tools.objectstore.ObjectstoreTool;
@@ -64,7 +64,7 @@ class PgRescueTest {
 
     private void start(int osds, String... commands) throws IOException {
         cluster = VstartCluster.start("--auth", "none", "--osds", Integer.toString(osds));
-        rados = RadosInternals.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
+        rados = ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
         Stream.of(commands).forEach(cluster::ceph);
         pg = rados.poolId("P") + ".0";
         export = temp.resolve("export");

@@ -9,9 +9,9 @@ import io.spirula.common.types.EntityName;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class PowerCutTest {
                 for (int cut = 0; cut <= CUTS; cut++) {
                     cluster.vstart("start");
                     List<Thread> writers = List.of();
-                    try (Rados rados = RadosInternals.connect(config)) {
+                    try (Rados rados = ClientBootstrap.connect(config)) {
                         verify(rados);
                         System.out.println("nothing is lost after " + cut + " power cuts");
                         if (cut < CUTS) {

@@ -22,9 +22,9 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.it.support.Seeds;
 import io.spirula.it.support.Tier;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -100,7 +100,7 @@ class FuzzTest {
                 Integer.parseInt(at.substring(at.lastIndexOf(':') + 1)),
                 mgr.path("nonce").asInt());
         PORTS.put("the manager", new Port(EntityType.MGR, EntityAddrs.of(manager)));
-        OsdMapEntry osd = RadosInternals.osdMap(rados).osd(0);
+        OsdMapEntry osd = ClusterAccess.osdMap(rados).osd(0);
         PORTS.put("an OSD for clients", new Port(EntityType.OSD, osd.client()));
         PORTS.put("an OSD for OSDs", new Port(EntityType.OSD, osd.cluster()));
         PORTS.put("an OSD's front heartbeats", new Port(EntityType.OSD, osd.heartbeatFront()));
@@ -137,7 +137,7 @@ class FuzzTest {
         io.writeFull("object", contents);
         assertThat(io.read("object")).isEqualTo(contents);
         for (int osd = 0; osd < cluster.osds(); osd++) {
-            assertThat(RadosInternals.latestOsdMap(rados).isUp(osd))
+            assertThat(ClusterAccess.latestOsdMap(rados).isUp(osd))
                     .as("osd." + osd)
                     .isTrue();
         }
@@ -201,7 +201,7 @@ class FuzzTest {
         long before = usedBytes();
         List<java.net.Socket> sockets = new ArrayList<>();
         InetSocketAddress target =
-                new Port(EntityType.OSD, RadosInternals.osdMap(rados).osd(0).client()).socket();
+                new Port(EntityType.OSD, ClusterAccess.osdMap(rados).osd(0).client()).socket();
         try {
             for (int i = 0; i < 200; i++) {
                 java.net.Socket socket = new java.net.Socket();

@@ -9,9 +9,9 @@ import io.spirula.common.types.Errno;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
 import io.spirula.it.support.Tier;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import io.spirula.librados.admin.Admin;
 import io.spirula.librados.admin.Quota;
 import io.spirula.rbd.Image;
@@ -220,9 +220,9 @@ class RbdCommandTest {
         long pool = rados.poolId("full");
         Await.that(
                 "the pool is full",
-                () -> String.valueOf(Objects.requireNonNull(
-                                RadosInternals.latestOsdMap(rados).pool(pool))
-                        .has(PoolFlag.FULL)),
+                () -> String.valueOf(
+                        Objects.requireNonNull(ClusterAccess.latestOsdMap(rados).pool(pool))
+                                .has(PoolFlag.FULL)),
                 Boolean::parseBoolean);
         assertThat(rbd("export full/disk -")).isEqualTo("data");
         rbd("snap rm full/disk@s --rados-osd-op-timeout 60");

@@ -8,9 +8,9 @@ import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import io.spirula.testing.rados.FreePorts;
@@ -49,7 +49,7 @@ class BadStartTest {
     static void start() throws IOException {
         cluster = VstartCluster.start("--auth", "cephx");
         cluster.vstart("stop", "osd.0");
-        rados = RadosInternals.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
+        rados = ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
         rados.createPool("P");
     }
 

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.PgId;
 import io.spirula.it.guide.RunbookEntry;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ final class ClusterAdmin {
     /** Waits until all placement groups are clean on the OSDs that the newest map gives them. */
     void awaitClean() {
         try (Rados rados = Rados.builder().conf(cluster.conf()).connect()) {
-            Await.that("all clean and in place", () -> unclean(RadosInternals.latestOsdMap(rados)), String::isEmpty);
+            Await.that("all clean and in place", () -> unclean(ClusterAccess.latestOsdMap(rados)), String::isEmpty);
         }
     }
 

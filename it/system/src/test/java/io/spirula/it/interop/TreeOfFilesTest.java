@@ -8,9 +8,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class TreeOfFilesTest {
         try (VstartCluster cluster = VstartCluster.start("--auth", "cephx")) {
             Config config = Config.of(EntityName.client("admin"), CephConf.load(cluster.conf()));
             List<String> names = List.copyOf(sums.keySet());
-            try (Rados rados = RadosInternals.connect(config)) {
+            try (Rados rados = ClientBootstrap.connect(config)) {
                 rados.createPool("upstream");
                 rados.createPool("ours");
                 putByUpstream(cluster, tree, names);
@@ -143,7 +143,7 @@ class TreeOfFilesTest {
             throws Exception {
         List<String> acknowledged = Collections.synchronizedList(new ArrayList<>());
         List<CompletableFuture<Void>> writes = new ArrayList<>();
-        try (Rados rados = RadosInternals.connect(config)) {
+        try (Rados rados = ClientBootstrap.connect(config)) {
             IoCtx io = rados.ioCtx("ours");
             writeInParts(io, "large", Files.readAllBytes(tree.resolve("large")));
             acknowledged.add("large");

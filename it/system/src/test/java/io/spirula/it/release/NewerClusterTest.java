@@ -19,9 +19,9 @@ import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
 import io.spirula.it.tier.SystemTest;
 import io.spirula.it.tier.UpstreamRelease;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
@@ -66,7 +66,7 @@ class NewerClusterTest {
     }
 
     private static OsdMap newestMap() {
-        return RadosInternals.latestOsdMap(rados);
+        return ClusterAccess.latestOsdMap(rados);
     }
 
     private static IoCtx pool(String name, String arguments) {

@@ -3,9 +3,10 @@ package io.spirula.librados.admin;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.CallSeries;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
-import io.spirula.librados.RadosInternals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ public final class Admin {
 
     /** {@return all pools, in the order of their ids} Ceph: {@code ceph osd pool ls detail}. */
     public List<Pool> pools() {
-        OsdMap map = RadosInternals.latestOsdMap(rados);
+        OsdMap map = ClusterAccess.latestOsdMap(rados);
         List<Pool> pools = new ArrayList<>();
         map.pools().forEach((id, pool) -> pools.add(Pool.of(id, Objects.requireNonNull(map.poolName(id)), pool)));
         return List.copyOf(pools);
@@ -99,7 +100,7 @@ public final class Admin {
     public void createPool(String name, String application) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(application, "application");
-        RadosInternals.runInSteps(() -> {
+        CallSeries.runInSteps(() -> {
             run("osd pool create", Map.of("pool", name, "pool_type", "replicated"));
             changePool("osd pool application enable", Map.of("pool", name, "app", application));
         });
@@ -117,7 +118,7 @@ public final class Admin {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(application, "application");
         Objects.requireNonNull(profile, "profile");
-        RadosInternals.runInSteps(() -> {
+        CallSeries.runInSteps(() -> {
             run("osd pool create", Map.of("pool", name, "pool_type", "erasure", "erasure_code_profile", profile));
             changePool("osd pool application enable", Map.of("pool", name, "app", application));
         });
@@ -132,7 +133,7 @@ public final class Admin {
      * @throws RadosException with ENOENT if the pool does not exist, or with EINVAL if the setting is refused
      */
     public void setPoolOption(String pool, String option, String value) {
-        RadosInternals.runInSteps(() -> changePool("osd pool set", Map.of("pool", pool, "var", option, "val", value)));
+        CallSeries.runInSteps(() -> changePool("osd pool set", Map.of("pool", pool, "var", option, "val", value)));
     }
 
     /**
@@ -144,7 +145,7 @@ public final class Admin {
      * @throws IllegalArgumentException if a limit is negative
      */
     public void setQuota(String pool, Quota quota) {
-        RadosInternals.runInSteps(() -> {
+        CallSeries.runInSteps(() -> {
             if (quota.bytes() < 0 || quota.objects() < 0) {
                 throw new IllegalArgumentException("a limit is negative: " + quota);
             }
@@ -185,7 +186,7 @@ public final class Admin {
      * @throws RadosException with EINVAL if a capability is malformed, or if the user exists with another one
      */
     public User createUser(String name, Map<String, String> caps) {
-        return RadosInternals.inSteps(() -> {
+        return CallSeries.inSteps(() -> {
             run("auth get-or-create", Map.of("entity", name, "caps", words(caps)));
             return user(name);
         });

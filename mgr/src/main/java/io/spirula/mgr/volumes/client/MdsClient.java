@@ -40,7 +40,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.mgr.client.ClientRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ public final class MdsClient implements AutoCloseable {
         this.fileSystem = fileSystem;
         List<MonInfo> first = InitialMonitors.find(config, new SystemNameService(TIMEOUT));
         AuthSettings settings = AuthSettings.configured(EntityType.CLIENT, config);
-        Keyring keyring = RadosInternals.keyring(config);
+        Keyring keyring = ClientBootstrap.keyring(config);
         RandomGenerator random = runtime.random();
         network = runtime.network("mds-client");
         reactor = network.reactor();

@@ -4,7 +4,7 @@ import io.spirula.common.command.Json;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.librados.AsyncRados;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -52,7 +52,7 @@ public final class GatewayPools {
 
     /** Creates the gateway's pools that do not exist yet. A failure names the pool and the reason. */
     static CompletableFuture<Void> create(AsyncRados rados) {
-        return RadosInternals.latestOsdMap(rados)
+        return ClusterAccess.latestOsdMap(rados)
                 .thenCompose(map -> AsyncLoop.each(pgNums().entrySet(), pool -> create(rados, map, pool)));
     }
 

@@ -6,7 +6,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.ObjectOperation;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.RawOperations;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
@@ -73,14 +73,14 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
         change.removed().forEach(operation::removeXattr);
         new TreeMap<>(change.values()).forEach(operation::setXattr);
         return context.call(() -> pool.get()
-                .thenCompose(io -> RadosInternals.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
+                .thenCompose(io -> RawOperations.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
                 .handle((result, error) -> RadosErrors.succeeded(error, Errno.ECANCELED))
                 .exceptionallyCompose(error -> doneIfGone(error).thenApply(x -> false)));
     }
 
     /** Implements {@link StoreRepair#listBlobs}. */
     CompletableFuture<StoreRepair.BlobPage> list(String prefix, Bytes cursor) {
-        ObjectCursor from = cursor.isEmpty() ? ObjectCursor.START : RadosInternals.decodeCursor(cursor);
+        ObjectCursor from = cursor.isEmpty() ? ObjectCursor.START : RawOperations.decodeCursor(cursor);
         return context.call(() -> pool.get()
                 .thenCompose(io -> io.list(from, LISTED_OBJECTS))
                 .thenApply(page -> new StoreRepair.BlobPage(
@@ -91,7 +91,7 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
                                 .filter(StoreNameValidator::isValid)
                                 .toList(),
                         page.objects().size(),
-                        page.next().isEnd() ? null : RadosInternals.encodeCursor(page.next())))
+                        page.next().isEnd() ? null : RawOperations.encodeCursor(page.next())))
                 .exceptionallyCompose(
                         error -> doneIfGone(error).thenApply(x -> new StoreRepair.BlobPage(List.of(), 0, null))));
     }
@@ -99,7 +99,7 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
     /** Writes to a RADOS object with FULL_TRY, so that the write fails instead of blocking if the pool is full. */
     private CompletableFuture<Void> operate(Bytes object, WriteOperation operation) {
         return pool.get()
-                .thenCompose(io -> RadosInternals.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
+                .thenCompose(io -> RawOperations.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
                 .handle(RadosErrors::translate)
                 .thenAccept(unused -> {});
     }

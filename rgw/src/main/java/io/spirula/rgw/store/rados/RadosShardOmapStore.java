@@ -8,7 +8,7 @@ import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.OperationResult;
-import io.spirula.librados.RadosInternals;
+import io.spirula.librados.RawOperations;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
 import io.spirula.librados.WriteOperation;
@@ -57,10 +57,10 @@ record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
     public CompletableFuture<List<Page>> list(Bytes object, List<PageRequest> requests) {
         ReadOperation op = new ReadOperation();
         Step<Map<Bytes, Bytes>> state = op.omapValues(List.of(OmapKeys.STATE));
-        List<Step<RadosInternals.OmapPairs>> pages = new ArrayList<>();
+        List<Step<RawOperations.OmapPairs>> pages = new ArrayList<>();
         for (PageRequest wanted : requests) {
             pages.add(
-                    RadosInternals.omapPairs(op, wanted.after(), wanted.prefix(), Math.min(wanted.max(), MAX_ENTRIES)));
+                    RawOperations.omapPairs(op, wanted.after(), wanted.prefix(), Math.min(wanted.max(), MAX_ENTRIES)));
         }
         return read(object, op, result -> {
             ShardState shard = stateIn(result.get(state));
@@ -145,7 +145,7 @@ record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
      * the pool is full.
      */
     private CompletableFuture<Boolean> change(Bytes object, WriteOperation op, int refusal) {
-        return RadosInternals.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
+        return RawOperations.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
                 .handle((result, error) -> RadosErrors.succeeded(error, refusal));
     }
 }

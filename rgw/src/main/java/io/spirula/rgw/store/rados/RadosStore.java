@@ -9,9 +9,9 @@ import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.AsyncRados;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
-import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
@@ -52,7 +52,7 @@ public final class RadosStore implements GatewayStore {
         this.buffers = buffers;
         this.fsid = client.fsid();
         this.rados = client.async();
-        this.osdMap = () -> RadosInternals.osdMap(client);
+        this.osdMap = () -> ClusterAccess.osdMap(client);
         this.context = context;
         this.pools = pools;
         this.notices = new RadosCacheInvalidationChannel(

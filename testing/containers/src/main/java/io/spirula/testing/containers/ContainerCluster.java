@@ -3,8 +3,8 @@ package io.spirula.testing.containers;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
-import io.spirula.librados.RadosInternals;
 import io.spirula.testing.rados.ClusterBlueprint;
 import io.spirula.tools.vstart.ClusterHealthChecker;
 import java.io.IOException;
@@ -158,7 +158,7 @@ public final class ContainerCluster implements AutoCloseable {
 
     /** Connects a client in this process as {@code client.admin}. */
     public Rados connect() {
-        return RadosInternals.connect(Config.of(EntityName.client("admin"), CephConf.load(conf()))
+        return ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(conf()))
                 .with(Map.of("client_mount_timeout", "10")));
     }
 

@@ -11,9 +11,9 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.host.setup.NewCluster;
 import io.spirula.host.setup.NewOsd;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
-import io.spirula.librados.RadosInternals;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.mon.quorum.MonState;
 import java.io.IOException;
@@ -174,7 +174,7 @@ public final class RadosCluster implements AutoCloseable {
     }
 
     private void startOthers(int metadataServers) {
-        int before = RadosInternals.latestOsdMap(probe()).epoch();
+        int before = ClusterAccess.latestOsdMap(probe()).epoch();
         IntStream.range(0, osds).forEach(daemons::startOsd);
         awaitMap("every OSD has booted", map -> {
             rethrowFailure();
@@ -325,7 +325,7 @@ public final class RadosCluster implements AutoCloseable {
     }
 
     private void awaitMap(String what, Predicate<OsdMap> condition) {
-        await(what, () -> condition.test(RadosInternals.latestOsdMap(probe())), () -> "");
+        await(what, () -> condition.test(ClusterAccess.latestOsdMap(probe())), () -> "");
     }
 
     /**

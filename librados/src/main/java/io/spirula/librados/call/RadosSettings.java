@@ -1,4 +1,4 @@
-package io.spirula.librados;
+package io.spirula.librados.call;
 
 import static io.spirula.common.config.ClientConf.CLIENT_MOUNT_TIMEOUT;
 import static io.spirula.common.config.ClientConf.CLIENT_NOTIFY_TIMEOUT;
@@ -9,25 +9,24 @@ import static io.spirula.common.config.ClientConf.RADOS_OSD_OP_TIMEOUT;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
-import io.spirula.librados.call.ArgumentChecks;
 import java.time.Duration;
 
 /**
  * A client's timeouts and in-flight limits. In upstream Ceph a timeout of 0 means no timeout; here it selects the
  * default, so that no call can hang.
  */
-final class RadosSettings {
+public final class RadosSettings {
     /** The default for the timeouts that are unlimited by default in upstream Ceph. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    final Duration connectTimeout;
-    final Duration operationTimeout;
-    final Duration monitorTimeout;
-    final Duration notifyTimeout;
-    final int operationsInFlight;
-    final int bytesInFlight;
+    public final Duration connectTimeout;
+    public final Duration operationTimeout;
+    public final Duration monitorTimeout;
+    public final Duration notifyTimeout;
+    public final int operationsInFlight;
+    public final int bytesInFlight;
 
-    RadosSettings(Config config) {
+    public RadosSettings(Config config) {
         connectTimeout = span(config, CLIENT_MOUNT_TIMEOUT);
         operationTimeout = span(config, RADOS_OSD_OP_TIMEOUT);
         monitorTimeout = span(config, RADOS_MON_OP_TIMEOUT);

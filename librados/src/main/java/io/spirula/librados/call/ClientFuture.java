@@ -1,4 +1,4 @@
-package io.spirula.librados;
+package io.spirula.librados.call;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -6,10 +6,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A future that refuses to be awaited on a thread that has to complete it. Its dependent futures do the same. */
-class ClientFuture<T> extends CompletableFuture<T> {
-    final RadosClient client;
+public class ClientFuture<T> extends CompletableFuture<T> {
+    /** The client's knowledge of its own threads. */
+    public interface BlockingCheck {
+        /** Throws an exception if the calling thread must not block. */
+        void checkMayBlock();
+    }
 
-    ClientFuture(RadosClient client) {
+    private final BlockingCheck client;
+
+    public ClientFuture(BlockingCheck client) {
         this.client = client;
     }
 

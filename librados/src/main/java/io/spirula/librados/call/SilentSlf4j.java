@@ -1,4 +1,4 @@
-package io.spirula.librados;
+package io.spirula.librados.call;
 
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /** Suppresses the warning that SLF4J prints to standard error if the application has no logging provider. */
-final class SilentSlf4j {
+public final class SilentSlf4j {
     private static final String VERBOSITY = "slf4j.internal.verbosity";
 
     private SilentSlf4j() {}
@@ -15,7 +15,7 @@ final class SilentSlf4j {
      * Initializes SLF4J without the warning. Must be called before the first logger is created. Does nothing if SLF4J
      * has a provider or is already initialized.
      */
-    static synchronized void start() {
+    public static synchronized void start() {
         if (System.getProperty(VERBOSITY) != null || !lacksProvider()) {
             return;
         }

@@ -1,4 +1,4 @@
-package io.spirula.librados;
+package io.spirula.librados.call;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -10,24 +10,21 @@ import org.slf4j.LoggerFactory;
  * Queues the notifications of one watch, and delivers them to its handler one at a time. If the queue is full, further
  * notifications are dropped, and their notifiers see this watcher time out.
  */
-final class WatchEventQueue {
+public final class WatchEventQueue {
     private static final Logger LOG = LoggerFactory.getLogger(WatchEventQueue.class);
     private static final int MAX_WAITING = 1024;
 
-    private final WatchHandler handler;
     private final Executor executor;
-    private final ArrayDeque<Notification> waiting = new ArrayDeque<>();
-    private @Nullable RadosException lost;
-    private long lostCookie;
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private @Nullable Runnable lost;
     private boolean running;
     private boolean closed;
 
-    WatchEventQueue(WatchHandler handler, Executor executor) {
-        this.handler = handler;
+    public WatchEventQueue(Executor executor) {
         this.executor = executor;
     }
 
-    synchronized void add(Notification notification) {
+    public synchronized void add(Runnable notification) {
         if (!closed && waiting.size() < MAX_WAITING) {
             waiting.add(notification);
             start();
@@ -35,14 +32,13 @@ final class WatchEventQueue {
     }
 
     /** Queues the loss of the watch, which is the last event that its handler receives. */
-    synchronized void end(long cookie, RadosException why) {
-        lostCookie = cookie;
-        lost = why;
+    public synchronized void end(Runnable loss) {
+        lost = loss;
         start();
     }
 
     /** Drops all events. The handler gets no further ones. */
-    synchronized void close() {
+    public synchronized void close() {
         closed = true;
         waiting.clear();
     }
@@ -65,19 +61,15 @@ final class WatchEventQueue {
     }
 
     private synchronized @Nullable Runnable next() {
-        Notification notification = waiting.poll();
-        RadosException why = lost;
+        Runnable notification = waiting.poll();
         if (notification != null) {
-            return () -> {
-                handler.notified(notification);
-                notification.handled();
-            };
+            return notification;
         }
         running = false;
-        if (closed || why == null) {
+        if (closed || lost == null) {
             return null;
         }
         closed = true;
-        return () -> handler.lost(lostCookie, why);
+        return lost;
     }
 }
