@@ -17,11 +17,17 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.conditions.ArchConditions;
 import io.spirula.it.support.Tier;
+import io.spirula.mds.rank.Rank;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,9 +78,14 @@ class ArchitectureTest {
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mon\\.store\\.Rocks.*")))
             // Starts a reactor for a client that was not given one, and has threads of applications wait for it.
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.librados\\.Rados(Client|Environment)")))
+            // Only reads and restores the interrupt flag of the calling thread.
+            .and(not(HasName.Predicates.name("io.spirula.librados.call.Interrupts")))
             // Has no threads in the simulator.
             .and(not(HasName.Predicates.name("io.spirula.librados.call.CallbackExecutor")))
             .as("pure cores");
+
+    private static final DescribedPredicate<HasName> OF_RANKS_AND_PGS = HasName.Predicates.nameMatching(
+            "io\\.spirula\\.(mds|osd\\.(backend|client|pg|pgcore|recovery|scrub|snaptrim))\\..*");
 
     @ParameterizedTest
     @CsvSource({
@@ -216,6 +227,94 @@ class ArchitectureTest {
                 .areDeclaredInClassesThat()
                 .resideInAPackage("io.spirula.mds..")
                 .should(BE_PUBLIC_AND_MUTABLE));
+    }
+
+    @Test
+    void thePartsOfARankDoNotFindEachOtherThroughIt() { // Its constructor passes each part what it needs.
+        check(noClasses()
+                .that()
+                .resideInAPackage("io.spirula.mds..")
+                .and()
+                .haveNameNotMatching(".*\\.(Rank|RankCommands|MdsDaemon)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName(Rank.class.getName()));
+    }
+
+    @Test
+    void noRecordBundlesManyPartsOfARankOrPg() {
+        check(classes()
+                .that(OF_RANKS_AND_PGS)
+                .and()
+                .areRecords()
+                .should(haveAtMost(
+                        6,
+                        "parts",
+                        type -> type.getFields().stream()
+                                .map(JavaField::getRawType)
+                                .filter(part -> OF_RANKS_AND_PGS.test(part) && !part.isRecord() && !part.isEnum())
+                                .distinct()
+                                .count())));
+    }
+
+    @Test
+    void thePartsOfRanksAndPgsHaveFewCollaborators() {
+        check(classes()
+                .that(OF_RANKS_AND_PGS)
+                .and()
+                .areNotRecords()
+                .should(haveAtMost(
+                        9,
+                        "parameters in a constructor",
+                        type -> type.getConstructors().stream()
+                                .mapToInt(constructor ->
+                                        constructor.getParameters().size())
+                                .max()
+                                .orElse(0))));
+    }
+
+    /**
+     * Many classes see each of these types. Pass a new service to the classes that need it instead of adding it here.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "mds.state.(FileTree|RankClusterAccess)|mds.store.RankStorage, 12",
+        "osd.pgcore.PgMembership, 25",
+        "osd.pgcore.(PgStorage|PgTasks|PgListener|OsdServices), 14",
+        "librados.(CallSeries|ClientBootstrap|ClusterAccess|IoCtxRuntime|RawOperations), 12",
+    })
+    void sharedCollaboratorsStayNarrow(String names, int most) {
+        check(classes()
+                .that()
+                .haveNameMatching("io.spirula.(" + names + ")")
+                .should(haveAtMost(
+                        most,
+                        "public methods",
+                        type -> type.getMethods().stream()
+                                .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC))
+                                .count())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CallSeries,      rbd",
+        "IoCtxRuntime,    rbd",
+        "RawOperations,   rbd|rgw.store.rados|tools.rados",
+        "ClientBootstrap, mgr.client|mgr.volumes.client|rgw.daemon|testing|tools",
+        "ClusterAccess,   host.plan|rbd|rgw.daemon|rgw.store.rados|testing|tools",
+    })
+    void eachInternalClassOfTheClientHasItsOwnUsers(String name, String users) { // Others use the public API.
+        check(classes()
+                .that()
+                .haveFullyQualifiedName("io.spirula.librados." + name)
+                .should()
+                .onlyHaveDependentClassesThat()
+                .haveNameMatching("io.spirula.(librados|simulator|it|" + users + ")\\..*"));
+    }
+
+    private static ArchCondition<JavaClass> haveAtMost(int most, String what, ToLongFunction<JavaClass> count) {
+        return ArchConditions.have(
+                DescribedPredicate.describe("at most " + most + " " + what, type -> count.applyAsLong(type) <= most));
     }
 
     /** Fails also if a rule selects no class, for example because a package has been renamed. */
