@@ -10,8 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to execute a request on an object. It runs the stages in order, and checks the preconditions at the start
- * and after every wait. Only this class takes and releases the object's lock for a request.
+ * One attempt to execute a request on an object. It runs the {@link ClientOpStages} in order, and checks the
+ * {@link ClientOpPreconditions} at the start and after every wait. Only this class takes and releases the object's lock
+ * for a request.
  */
 final class ClientOpDriver {
     /** A stage or a precondition. */
@@ -20,6 +21,7 @@ final class ClientOpDriver {
     }
 
     enum Outcome {
+        /** The next step runs at once. */
         CONTINUE,
         /** The step calls {@link #resume}, perhaps before it returns. The next stage follows. */
         WAIT,
@@ -41,7 +43,7 @@ final class ClientOpDriver {
     PgBackend.OldDataForOverwrite prepared = PgBackend.OldDataForOverwrite.NONE;
     SpaceRequirement need = SpaceRequirement.NONE;
 
-    /** The errno with which the last wait has ended, or 0. */
+    /** The errno from the hooks or from the read of old shards, or 0. The stage that follows handles it. */
     int errno;
 
     private final List<Step> preconditions;
@@ -93,6 +95,7 @@ final class ClientOpDriver {
         return outcome;
     }
 
+    /** Releases the lock of an attempt that has ended, and keeps later requests behind a write that waits. */
     private void settle(ObjectContext lock, Outcome outcome) {
         if (outcome == Outcome.END) {
             lock.release();

@@ -99,6 +99,7 @@ final class ClientOpExecutor {
         List<ClientOp> unanswered = new ArrayList<>(live);
         live.clear();
         waitingForLease.clear();
+        preconditions.reset();
         writes.reset();
         space.reset();
         events.reset();

@@ -5,14 +5,17 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.osd.client.ClientOpDriver.Outcome;
 import io.spirula.osd.client.ClientOpDriver.Step;
 import io.spirula.osd.pgcore.PgMembership;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
-/** What must hold whenever a client's request starts, or goes on after a wait. */
+/** The conditions that a client's request must meet when it starts, and again after each of its waits. */
 final class ClientOpPreconditions {
     /** Recovery and scrub come before the lease, because their queues restore the order of the requests. */
     final List<Step> all = List.of(
             this::isNotDropped,
+            this::overtakesNoRollback,
             this::isRecovered,
             this::isNotScrubbed,
             this::hasLease,
@@ -27,6 +30,9 @@ final class ClientOpPreconditions {
     private final PgBackoffs backoffs;
     private final InFlightClientWrites writes;
     private final Predicate<ClientOp> followsDropped;
+
+    /** The clones for whose recovery a rollback waits, by their heads. Ceph: objects_blocked_on_degraded_snap. */
+    private final Map<ObjectId, ObjectId> rollbackSources = new HashMap<>();
 
     ClientOpPreconditions(
             PgMembership pg,
@@ -45,6 +51,10 @@ final class ClientOpPreconditions {
         this.followsDropped = followsDropped;
     }
 
+    void reset() {
+        rollbackSources.clear();
+    }
+
     private static Outcome endIf(boolean hasEnded) {
         return hasEnded ? Outcome.END : Outcome.CONTINUE;
     }
@@ -54,6 +64,19 @@ final class ClientOpPreconditions {
             attempt.execution.outcomes().forEach(one -> ClientOpExecutor.discardIfRead(attempt.op, one.output()));
         }
         return endIf(attempt.op.dropped);
+    }
+
+    /** Queues a request behind a rollback of its object that waits for a clone, and would otherwise undo it. */
+    private Outcome overtakesNoRollback(ClientOpDriver attempt) {
+        ObjectId clone = rollbackSources.isEmpty() ? null : rollbackSources.get(attempt.object);
+        if (clone == null || attempt.execution != null) {
+            return Outcome.CONTINUE;
+        }
+        if (parts.recovery().isAwaited(clone)) {
+            return endIf(waitsForRecovery(attempt.op, clone));
+        }
+        rollbackSources.remove(attempt.object);
+        return Outcome.CONTINUE;
     }
 
     private Outcome isRecovered(ClientOpDriver attempt) {
@@ -124,6 +147,15 @@ final class ClientOpPreconditions {
             op.reached(ClientOp.Stage.DELAYED, missing ? "waiting for missing object" : "waiting for degraded object");
         }
         return true;
+    }
+
+    /** Works like {@link #waitsForRecovery} for the source of a rollback. Later requests for its head wait, too. */
+    boolean waitsForClone(ClientOpDriver rollback, ObjectId clone) {
+        boolean hasEnded = waitsForRecovery(rollback.op, clone);
+        if (parts.recovery().isAwaited(clone)) {
+            rollbackSources.put(rollback.object, clone);
+        }
+        return hasEnded;
     }
 
     /** Returns whether the request has to wait for a scrub of the object. */

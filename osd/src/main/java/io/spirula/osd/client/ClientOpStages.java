@@ -18,19 +18,22 @@ import io.spirula.osd.pgcore.PgMembership;
 import io.spirula.osd.pgcore.PgStorage;
 import java.util.List;
 
-/** The stages of a client's request on its primary. Each does nothing for a request that does not need it. */
+/**
+ * The stages of a client's request on its primary, in the order in which a {@link ClientOpDriver} runs them. Each does
+ * nothing for a request that does not need it.
+ */
 final class ClientOpStages {
     final List<Step> all = List.of(
-            this::lockObject,
-            this::requireIntactObject,
-            this::findClone,
-            this::checkObject,
-            this::askHooks,
-            this::execute,
-            this::readOldShards,
-            this::repairDamage,
-            this::reserveSpace,
-            this::commitOrReply);
+            this::lockObject, // Loads the object's metadata, and waits for conflicting requests.
+            this::requireIntactObject, // Repairs or refuses an object whose metadata is damaged.
+            this::findClone, // Only for rollbacks and for reads of snapshots.
+            this::checkObject, // A read needs an existing object, and a write a valid snap context.
+            this::askHooks, // The pool's plugins may refuse a write.
+            this::execute, // Reads data, and computes the changes in memory.
+            this::readOldShards, // Only for erasure-coded writes.
+            this::repairDamage, // Starts over after a repair, if a read has found a bad copy.
+            this::reserveSpace, // Waits until all OSDs of the PG have space for a write.
+            this::commitOrReply); // Logs and replicates a write, and replies when all copies are durable.
 
     private final PgMembership pg;
     private final PgStorage storage;
@@ -237,7 +240,7 @@ final class ClientOpStages {
     /** Begins the repair of a copy, if it is possible. The request waits ahead of those that wait for the lock. */
     private boolean waitsForRepair(ClientOpDriver attempt, ObjectId damaged) {
         boolean isRepaired = parts.scrubs().repair().repairLocalCopy(damaged);
-        if (isRepaired) {
+        if (isRepaired && (damaged.equals(attempt.object) || !waitsForRestored(attempt))) {
             executor.restart(attempt.op);
         }
         return isRepaired;
@@ -249,7 +252,7 @@ final class ClientOpStages {
             ObjectId from = one.op() == OsdOpCode.ROLLBACK
                     ? ObjectSnapOps.restored(storage.environment(), attempt.context(), one)
                     : null;
-            if (from != null && !from.equals(attempt.object) && preconditions.waitsForRecovery(attempt.op, from)) {
+            if (from != null && !from.equals(attempt.object) && preconditions.waitsForClone(attempt, from)) {
                 return true;
             }
         }

@@ -177,6 +177,11 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
         return wait;
     }
 
+    /** Returns whether operations wait for an object that may still be recovered. */
+    public boolean isAwaited(ObjectId object) {
+        return awaited.contains(object) && !awaited.isBadEverywhere(object);
+    }
+
     /** Forgets an operation that {@linkplain #mustWait must wait}, because it waits at its client instead. */
     public void forgetWaiting(ObjectId object, long sequence) {
         awaited.forget(object, sequence);

@@ -31,6 +31,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Snapshots of objects, on three OSDs: what was written before stays, until the snapshot is removed. */
 class SnapshotsTest {
@@ -181,6 +183,27 @@ class SnapshotsTest {
         assertThat(reply.result()).isZero();
         assertThat(read(ObjectId.HEAD)).isEqualTo("first");
         assertThat(read(2)).isEqualTo("first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laterRequestsDoNotOvertakeARollbackThatWaitsForItsClone(boolean isCold) {
+        write("first");
+        write("second", 2L);
+        cluster.primary(pg).memory.damage(CollectionId.of(pg), head.withSnap(2), MemoryStore.DamagedObjectPart.RECORD);
+        client.answers.clear();
+        // If the rollback waits for the disk, the others wait for its lock when it finds the damage.
+        cluster.isCold = () -> isCold;
+        cluster.reads = isCold ? cluster.events::add : Runnable::run;
+        for (ObjectOp op : List.of(
+                new ObjectOp(OsdOpCode.ROLLBACK, new ObjectOpArgs.Snap(2), Bytes.EMPTY),
+                ThreeOsdCluster.op(OsdOpCode.APPEND, Bytes.of("+")),
+                ThreeOsdCluster.op(OsdOpCode.READ, Bytes.EMPTY))) {
+            cluster.ask(client, cluster.map.epoch(), pg, head, ++tid, 0, op, new SnapContext(2, List.of(2L)));
+        }
+        cluster.settle();
+        assertThat(read(ObjectId.HEAD)).isEqualTo("first+");
+        assertThat(client.answers).map(reply -> ((OsdOpReply) reply).tid()).containsExactly(3L, 4L, 5L, 6L);
     }
 
     @Test
