@@ -20,7 +20,7 @@ class OsdCommandsTest {
                 "osd dump",
                 "{\"osds\": [{\"osd\": 1, \"up\": 1, \"uuid\": \"" + uuid + "\", \"state\": [\"" + state + "\"]}]}");
         fake.answers.put("osd new", "{\"osdid\": 1}");
-        fake.answers.put("auth get-or-create-key", "{\"key\": \"secret\"}");
+        fake.answers.put("auth get-or-create-key", "{\"key\": \"AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA==\"}");
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.spirula.host.setup;
 
+import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.Keyring;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import java.util.Map;
@@ -24,7 +26,7 @@ public record NewOsd(int id, String keyring) {
                 .path("osdid")
                 .asInt();
         String key = cluster.getOrCreateKey(name(id), EntityAuth.OSD_CAPS);
-        return new NewOsd(id, "[" + name(id) + "]\n\tkey = " + key + "\n");
+        return new NewOsd(id, Keyring.of(name(id), CryptoKey.parse(key)).print());
     }
 
     public static EntityName name(int osd) {
