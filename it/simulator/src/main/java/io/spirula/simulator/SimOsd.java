@@ -13,6 +13,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
+import io.spirula.host.setup.NewOsd;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.daemon.OsdDaemon;
 import io.spirula.osd.daemon.OsdSettings;
@@ -286,7 +287,7 @@ public final class SimOsd {
 
     private OsdDaemon run() {
         Config config = blueprint
-                .config(ClusterBlueprint.osdName(id))
+                .config(NewOsd.name(id))
                 .with(Map.of("public_addr", "10." + id / 256 + ".1." + id % 256, "osd_crush_initial_weight", "1"))
                 .with(real == null ? Map.of() : SMALL_PUSHES);
         MessengerOptions clients = MessengerOptions.osd();
@@ -300,7 +301,7 @@ public final class SimOsd {
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),
                 AuthSettings.configured(EntityType.OSD, config),
-                blueprint.keyringOf(ClusterBlueprint.osdName(id)),
+                blueprint.keyringOf(NewOsd.name(id)),
                 SimObjectClass.withInstalled(),
                 ObjectHookRegistry.installed(),
                 LocationHook.NONE,

@@ -103,10 +103,6 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
                 .collect(Collectors.joining(","));
     }
 
-    public static EntityName osdName(int osd) {
-        return NewOsd.name(osd);
-    }
-
     /** Returns the configuration of one entity. */
     public Config config(EntityName who) {
         return Config.of(who, CephConf.parse(conf, "ceph.conf"));
