@@ -29,7 +29,7 @@ public final class DiskOsdCluster implements AutoCloseable {
         conf = cluster.writeConf(directory);
         osdData = directory.resolve("stores/osd.1");
         command("{'prefix':'osd out','ids':['0']}");
-        cluster.stopOsd(1);
+        cluster.stopOsdAndRethrowFailure(1);
         Files.writeString(
                 osdData.resolve("keyring"), cluster.blueprint().keyringOf(OSD).print());
     }
@@ -58,7 +58,7 @@ public final class DiskOsdCluster implements AutoCloseable {
             work.run();
             cluster.rethrowFailure();
         } finally {
-            cluster.stopOsd(1);
+            cluster.stopOsdAndRethrowFailure(1);
         }
     }
 

@@ -97,6 +97,10 @@ final class ClusterDaemons {
         return config.with(Map.of("public_addr", "127.0.0.1", "key", key.toBase64()));
     }
 
+    Supervisor supervisorOf(EntityName daemon) {
+        return Objects.requireNonNull(running.get(daemon), () -> daemon + " does not run");
+    }
+
     boolean isRunning(EntityName daemon) {
         return running.containsKey(daemon);
     }
@@ -118,7 +122,7 @@ final class ClusterDaemons {
         running.values().forEach(ClusterDaemons::rethrow);
     }
 
-    private static void rethrow(Supervisor daemon) {
+    static void rethrow(Supervisor daemon) {
         RuntimeException why = daemon.lastFailure();
         if (why != null) {
             throw why;

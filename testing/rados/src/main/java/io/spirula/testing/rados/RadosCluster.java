@@ -9,6 +9,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
+import io.spirula.host.daemon.Supervisor;
 import io.spirula.host.setup.NewCluster;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.librados.ClusterAccess;
@@ -290,6 +291,13 @@ public final class RadosCluster implements AutoCloseable {
     public void stopOsd(int osd) {
         daemons.stop(NewOsd.name(Objects.checkIndex(osd, osds))::equals);
         awaitMap("osd." + osd + " is down", map -> !map.isUp(osd));
+    }
+
+    /** Stops a running OSD, and throws the reason if it has failed since its start or while it stopped. */
+    public void stopOsdAndRethrowFailure(int osd) {
+        Supervisor daemon = daemons.supervisorOf(NewOsd.name(osd));
+        stopOsd(osd);
+        ClusterDaemons.rethrow(daemon);
     }
 
     public void startOsd(int osd) {
