@@ -5,9 +5,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.message.mon.ServiceMapMessage;
 import io.spirula.common.types.EntityName;
-import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.log.LogService;
-import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.session.MonSession;
 import io.spirula.mon.session.MonSessionMap;
 import java.util.Map;
@@ -38,12 +36,17 @@ record SubscriptionHandler(
         }
         for (Map.Entry<String, MonSubscribe.Item> e : m.what().entrySet()) {
             String what = e.getKey();
-            // A refused subscription is removed, so that the client does not receive later changes either.
-            if (!SubscriptionRequiredCap.of(what).isGrantedBy(session.caps())) {
+            SubscriptionKind kind = SubscriptionKind.of(what);
+            if (kind == null) {
+                LOG.debug("{} subscribes to {}, which does not exist", session.name(), what);
+                continue;
+            }
+            // A refused subscription is not stored, so that the client does not receive later changes either.
+            if (!kind.isGrantedBy(session.caps())) {
                 commands.denied(session.caller(), "subscribe=" + what);
                 continue;
             }
-            if (LogService.isLogSubscription(what)) {
+            if (kind == SubscriptionKind.CLUSTER_LOG) {
                 if (!session.caps().managesKeys()
                         && logSubscriptions(session.name()) >= LOG_SUBSCRIPTIONS_OF_A_KEY_MAX) {
                     closer.accept(session, "too many of its sessions watch the log");
@@ -56,7 +59,7 @@ record SubscriptionHandler(
                 closer.accept(session, "it has too many subscriptions");
                 return;
             }
-            send(session, what);
+            send(session, kind, what);
         }
     }
 
@@ -69,30 +72,23 @@ record SubscriptionHandler(
     }
 
     /** Sends the current data for a new subscription, if there is any. */
-    private void send(MonSession session, String what) {
-        switch (what) {
-            case "monmap" -> services.monmap().sendMap(session);
-            case "osdmap" -> services.osdmap().sender().sendMaps(session);
-            case "mgrmap" -> services.mgrmap().sendMap(session);
-            case "osd_pg_creates" -> services.osdmap().sendCreates(session);
-            case "config" -> {
+    private void send(MonSession session, SubscriptionKind kind, String what) {
+        switch (kind) {
+            case MONMAP -> services.monmap().sendMap(session);
+            case OSDMAP -> services.osdmap().sender().sendMaps(session);
+            case MGRMAP -> services.mgrmap().sendMap(session);
+            case PG_CREATES -> services.osdmap().sendCreates(session);
+            case CONFIG -> {
                 services.options().send(session);
                 session.sent("config", services.options().version());
             }
-            case "servicemap" -> {
+            case SERVICEMAP -> {
                 session.send(new ServiceMapMessage(emptyServiceMap()));
                 session.sent(what, 1);
             }
-            default -> {
-                if (ConfigKeyService.isSubscription(what)) {
-                    services.configKeys().send(session, what);
-                } else if (MdsmapService.isSubscription(what)) {
-                    services.mdsmap().send(session, what);
-                } else {
-                    session.subscriptions().remove(what);
-                    LOG.debug("{} subscribes to {}, which does not exist", session.name(), what);
-                }
-            }
+            case CONFIG_KEYS -> services.configKeys().send(session, what);
+            case MDSMAP -> services.mdsmap().send(session, what);
+            case CLUSTER_LOG -> {} // Only later entries are sent.
         }
     }
 
