@@ -10,7 +10,7 @@ import java.util.List;
 /** The REST endpoints for file systems. Source: dashboard/controllers/cephfs.py. */
 record FsRoutes(HttpToManagerBridge manager, FsStatusCommand statusCommand) {
     void register(RouteTable routes) {
-        RouteTable cephfs = routes.in(SecurityScope.CEPHFS);
+        RouteTable.Section cephfs = routes.in(SecurityScope.CEPHFS);
         cephfs.get("/api/cephfs", "Lists the file systems with their maps", c -> list());
         cephfs.get(
                 "/api/cephfs/status",

@@ -56,8 +56,8 @@ record HealthRoutes(
     private static final int MAX_POINTS = 1000;
 
     void register(RouteTable routes) {
-        RouteTable forUsers = routes.forUsers();
-        RouteTable cluster = routes.in(SecurityScope.MONITOR);
+        RouteTable.Section forUsers = routes.forUsers();
+        RouteTable.Section cluster = routes.in(SecurityScope.MONITOR);
         forUsers.get(
                 "/api/summary",
                 "Returns the health, the version and the running tasks",

@@ -32,8 +32,8 @@ record HostAndConfigRoutes(HttpToManagerBridge manager, HostInventory hosts) {
     private static final RouteParameter NAME = RouteParameter.required("name", STRING, "the name of an option");
 
     void register(RouteTable routes) {
-        RouteTable ofHosts = routes.in(SecurityScope.HOSTS);
-        RouteTable options = routes.in(SecurityScope.CONFIG_OPT);
+        RouteTable.Section ofHosts = routes.in(SecurityScope.HOSTS);
+        RouteTable.Section options = routes.in(SecurityScope.CONFIG_OPT);
         ofHosts.get("/api/host", "Lists the hosts with their daemons", c -> manager.read(this::list))
                 .optional("sources", STRING, "ignored; there is no orchestrator")
                 .optional("facts", BOOLEAN, "ignored; there is no orchestrator");

@@ -51,7 +51,7 @@ final class ImageRoutes {
 
     void register(RouteTable routes) {
         String one = "/api/block/image/{image_spec}";
-        RouteTable images = routes.in(SecurityScope.RBD_IMAGE);
+        RouteTable.Section images = routes.in(SecurityScope.RBD_IMAGE);
         images.get("/api/block/image", "Lists the images of a pool", this::list, POOL, NAMESPACE)
                 .optional("search", STRING, "a part of the name")
                 .optional("offset", INTEGER, "the number of images to skip")

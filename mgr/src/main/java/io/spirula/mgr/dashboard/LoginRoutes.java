@@ -52,8 +52,14 @@ final class LoginRoutes implements OidcLogin.Sessions {
         RouteParameter password = RouteParameter.required("password", STRING, "the user's password");
         RouteParameter token =
                 RouteParameter.optional("token", STRING, "a token from POST /api/auth; by default, the request's own");
-        routes.post("/api/auth", "Logs in. Returns a token, and sets it as a cookie", this::login, username, password);
-        routes.post("/api/auth/check", "Returns the user of a token", this::check, token);
+        routes.withoutLogin()
+                .post(
+                        "/api/auth",
+                        "Logs in. Returns a token, and sets it as a cookie",
+                        this::login,
+                        username,
+                        password);
+        routes.withoutLogin().post("/api/auth/check", "Returns the user of a token", this::check, token);
         routes.forUsers().post("/api/auth/logout", "Logs out. The token becomes invalid", this::logout);
     }
 

@@ -17,7 +17,7 @@ final class OpenApiDocument {
     /** Adds the route {@code /api/openapi.json}, which describes all routes that were registered before it. */
     static void register(RouteTable routes) {
         Json document = document(routes.all());
-        routes.get("/api/openapi.json", "Returns this description of the API", call -> document);
+        routes.withoutLogin().get("/api/openapi.json", "Returns this description of the API", call -> document);
     }
 
     private static Json document(List<ApiRoute> routes) {

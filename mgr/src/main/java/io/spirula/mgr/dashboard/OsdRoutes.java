@@ -45,7 +45,7 @@ record OsdRoutes(HttpToManagerBridge manager, PgMap pgMap) {
 
     void register(RouteTable routes) {
         String one = "/api/osd/{svc_id}";
-        RouteTable osd = routes.in(SecurityScope.OSD);
+        RouteTable.Section osd = routes.in(SecurityScope.OSD);
         osd.get("/api/osd", "Lists the OSDs with their CRUSH location and utilization", c -> manager.read(this::list));
         osd.get("/api/osd/tree", "Returns the CRUSH tree with the use of each OSD", c -> manager.read(this::tree));
         osd.get("/api/osd/settings", "Returns the limits for full OSDs", c -> limits());

@@ -63,7 +63,7 @@ record PoolRoutes(HttpToManagerBridge manager, PgMap pgMap, ReadBalanceScore bal
             "quota_max_objects");
 
     void register(RouteTable routes) {
-        RouteTable pool = routes.in(SecurityScope.POOL);
+        RouteTable.Section pool = routes.in(SecurityScope.POOL);
         pool.get("/api/pool", "Lists the pools", this::list, ATTRS, STATS);
         pool.post("/api/pool", "Creates a pool", this::create)
                 .required("pool", STRING, "the name of the new pool")
@@ -88,7 +88,7 @@ record PoolRoutes(HttpToManagerBridge manager, PgMap pgMap, ReadBalanceScore bal
     }
 
     private void rules(RouteTable routes) {
-        RouteTable pool = routes.in(SecurityScope.POOL);
+        RouteTable.Section pool = routes.in(SecurityScope.POOL);
         pool.get("/api/crush_rule", "Lists the CRUSH rules", c -> allRules());
         pool.get("/api/crush_rule/{name}", "Returns one CRUSH rule", this::rule, NAME);
         pool.post("/api/crush_rule", "Creates a CRUSH rule for replicated pools", this::createRule, NAME)
@@ -103,7 +103,7 @@ record PoolRoutes(HttpToManagerBridge manager, PgMap pgMap, ReadBalanceScore bal
     }
 
     private void profileRoutes(RouteTable routes) {
-        RouteTable pool = routes.in(SecurityScope.POOL);
+        RouteTable.Section pool = routes.in(SecurityScope.POOL);
         pool.get("/api/erasure_code_profile", "Lists the erasure code profiles", c -> profiles(map()));
         pool.get("/api/erasure_code_profile/{name}", "Returns one erasure code profile", this::profile, NAME);
         pool.post("/api/erasure_code_profile", "Creates an erasure code profile", this::createProfile, NAME)

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 record RgwProxyRoutes(HttpToManagerBridge manager, ModuleConfigKeyStore store, S3Proxy proxy, boolean tls) {
     void register(RouteTable routes) {
-        RouteTable rgw = routes.in(SecurityScope.RGW);
+        RouteTable.Section rgw = routes.in(SecurityScope.RGW);
         rgw.get("/api/rgw/gateway", "Returns whether a gateway is connected, and its public URL", _ -> gateway());
         for (ProxyRoute route : ProxyRoute.ALL) {
             List<RouteParameter> parameters = route.parameters().stream()

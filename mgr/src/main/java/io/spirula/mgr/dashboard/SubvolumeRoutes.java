@@ -33,7 +33,7 @@ record SubvolumeRoutes(HttpToManagerBridge manager) {
             RouteParameter.required("snap_name", STRING, "the name of a snapshot");
 
     void register(RouteTable routes) {
-        RouteTable fs = routes.in(SecurityScope.CEPHFS);
+        RouteTable.Section fs = routes.in(SecurityScope.CEPHFS);
         String groups = ALL + "/group/{vol_name}";
         fs.get(groups, "Lists the subvolume groups", c -> query(c, "fs subvolumegroup ls"), VOLUME);
         fs.post(ALL + "/group", "Creates a group", c -> change(c, "fs subvolumegroup create"), VOLUME, GROUP);

@@ -41,9 +41,9 @@ record UpstreamUiRoutes(HttpToManagerBridge manager) {
                 .put("features", Json.object());
         RouteParameter name =
                 RouteParameter.required("name", RouteParameter.Type.STRING, "the name of a setting or a module");
-        RouteTable forUsers = routes.forUsers();
-        RouteTable options = routes.in(SecurityScope.CONFIG_OPT);
-        RouteTable pool = routes.in(SecurityScope.POOL);
+        RouteTable.Section forUsers = routes.forUsers();
+        RouteTable.Section options = routes.in(SecurityScope.CONFIG_OPT);
+        RouteTable.Section pool = routes.in(SecurityScope.POOL);
         forUsers.get(
                 "/api/settings/{name}",
                 "Returns the address of another program that Ceph's dashboard shows; there is none",
@@ -58,14 +58,15 @@ record UpstreamUiRoutes(HttpToManagerBridge manager) {
         options.get("/api/mgr/module", "Lists the manager's modules", c -> modules());
         options.get(
                 "/api/mgr/module/{name}", "Returns the options of a module of the manager", this::moduleOptions, name);
-        routes.post("/ui-api/logging/js-error", "Takes an error of the front end, which is not kept", c -> null)
+        routes.withoutLogin()
+                .post("/ui-api/logging/js-error", "Takes an error of the front end, which is not kept", c -> null)
                 .optional(RouteParameter.OTHERS, RouteParameter.Type.STRING, "the error");
         forUsers.get("/api/feature_toggles", "Lists the optional parts of Ceph's dashboard", c -> features);
         forUsers.get("/ui-api/standard_settings", "Returns the rules for passwords", c -> passwords);
         forUsers.get("/ui-api/orchestrator/status", "Returns the state of the orchestrator", c -> noOrchestrator);
-        routes.get("/ui-api/motd", "Returns the message of the day", c -> null);
-        routes.get("/ui-api/login/custom_banner", "Returns the text of the login page", c -> "");
-        routes.get("/ui-api/langs", "Lists the languages", c -> List.of("en-US"));
+        routes.withoutLogin().get("/ui-api/motd", "Returns the message of the day", c -> null);
+        routes.withoutLogin().get("/ui-api/login/custom_banner", "Returns the text of the login page", c -> "");
+        routes.withoutLogin().get("/ui-api/langs", "Lists the languages", c -> List.of("en-US"));
         routes.in(SecurityScope.HOSTS).get("/ui-api/host/labels", "Lists the labels of hosts", c -> List.of());
         pool.get("/ui-api/pool/info", "Returns what is needed to create a pool", c -> poolInfo());
         pool.get("/ui-api/crush_rule/info", "Returns what is needed to create a CRUSH rule", c -> ruleInfo());

@@ -33,7 +33,7 @@ record UserRoutes(HttpToManagerBridge manager, DashboardUserStore accounts) {
 
     void register(RouteTable routes) {
         String one = "/api/user/{username}";
-        RouteTable users = routes.in(SecurityScope.USER);
+        RouteTable.Section users = routes.in(SecurityScope.USER);
         users.get(
                 "/api/user",
                 "Lists the users",

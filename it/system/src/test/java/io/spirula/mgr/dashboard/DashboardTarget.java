@@ -18,11 +18,12 @@ public final class DashboardTarget {
     @SuppressWarnings("NullAway") // Routes without a login use neither the accounts nor the monitor.
     public static FuzzTarget create() {
         RouteTable routes = new RouteTable();
-        routes.post("/api/auth", "", call -> call.text("username"))
+        routes.withoutLogin()
+                .post("/api/auth", "", call -> call.text("username"))
                 .required("username", RouteParameter.Type.STRING, "")
                 .required("password", RouteParameter.Type.STRING, "");
-        ApiRoute typed =
-                routes.put("/api/types/{STRING}", "", call -> call.arguments().toString());
+        ApiRoute typed = routes.withoutLogin()
+                .put("/api/types/{STRING}", "", call -> call.arguments().toString());
         for (RouteParameter.Type type : RouteParameter.Type.values()) {
             typed.optional(type.name(), type, "");
         }

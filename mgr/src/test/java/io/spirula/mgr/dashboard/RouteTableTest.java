@@ -1,0 +1,28 @@
+package io.spirula.mgr.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.mgr.dashboard.account.Role;
+import org.junit.jupiter.api.Test;
+
+class RouteTableTest {
+    @Test
+    void aRouteCannotBeAddedWithoutChoosingAnAccessRule() {
+        assertThat(RouteTable.class.getDeclaredMethods()).noneMatch(method -> method.getReturnType() == ApiRoute.class);
+    }
+
+    @Test
+    void eachRouteHasTheAccessRuleOfItsSection() {
+        RouteTable routes = new RouteTable();
+        routes.in(Role.SecurityScope.POOL).delete("/api/pool", "", call -> null);
+        routes.withoutLogin().post("/api/auth", "", call -> null);
+        routes.forUsers().get("/api/summary", "", call -> null);
+
+        assertThat(routes.all())
+                .extracting(ApiRoute::access)
+                .containsExactly(
+                        new ApiRoute.AccessRule(true, Role.SecurityScope.POOL),
+                        ApiRoute.AccessRule.ANYBODY,
+                        ApiRoute.AccessRule.USER);
+    }
+}
