@@ -170,9 +170,12 @@ public final class Authenticator {
             RequestBodyBudget.Reservation memory = unverified.share();
             return memory.read(request.body(), UNNAMED_BODY_MAX)
                     .whenComplete((body, error) -> memory.release())
-                    .thenApply(body -> {
+                    .thenCompose(body -> {
                         String hash = ChecksumAlgorithm.SHA256.of(body).hex();
-                        return signed(request.withBody(ByteSource.of(body)), signature, key, hash);
+                        Request whole = request.withBody(ByteSource.of(body));
+                        // The key may have been revoked while the client delayed the body.
+                        return key(accessKey, signature.sessionToken(request))
+                                .thenApply(current -> signed(whole, signature, current, hash));
                     });
         });
     }

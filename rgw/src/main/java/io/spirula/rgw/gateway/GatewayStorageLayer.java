@@ -436,6 +436,11 @@ public final class GatewayStorageLayer {
         return root;
     }
 
+    /** Returns the {@link CachedTable#revision} of the users, buckets and settings. */
+    public long metadataRevision() {
+        return root.revision();
+    }
+
     /** Returns the time for which the data of replaced and deleted objects stays. */
     public Duration garbageDelay() {
         return garbageDelay;

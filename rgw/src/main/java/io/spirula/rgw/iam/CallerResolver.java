@@ -56,9 +56,30 @@ public final class CallerResolver {
                 : sessions.open(token).thenCompose(session -> ofSession(user, session, pace));
     }
 
+    /**
+     * Loads the sender of a running request again. Fails if its key has been removed, deactivated or replaced. A
+     * session may expire meanwhile, so that a long upload can finish.
+     */
+    public CompletableFuture<Caller> findAgain(AuthenticatedRequest sender, Caller known, UserThrottle pace) {
+        User before = known.user();
+        if (before == null) {
+            return CompletableFuture.completedFuture(known);
+        }
+        return user(before.id()).thenCompose(user -> {
+            StsSession session = known.session();
+            if (session != null) {
+                return ofSession(user, session, pace);
+            }
+            String key = Objects.requireNonNull(sender.accessKey());
+            S3Error.INVALID_ACCESS_KEY_ID.throwUnless(Objects.equals(before.key(key), user.key(key)));
+            return ofKey(user, key, pace);
+        });
+    }
+
     private CompletableFuture<Caller> ofKey(User user, @Nullable String accessKey, UserThrottle pace) {
-        // The key may have been removed since its signature was checked.
+        // The key may have been removed or deactivated since its signature was checked.
         User.AccessKey key = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(accessKey == null ? null : user.key(accessKey));
+        S3Error.INVALID_ACCESS_KEY_ID.throwUnless(key.active());
         return ofUser(user, KeyPermissions.of(user, key.subuser()), null, pace);
     }
 

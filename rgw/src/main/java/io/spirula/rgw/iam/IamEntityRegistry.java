@@ -60,7 +60,12 @@ public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
 
     /** Returns a view of this registry whose store accesses are throttled by a user's {@code pace}. */
     public IamEntityRegistry<T> paced(UserThrottle pace) {
-        return new IamEntityRegistry<>(new NamedDocumentStore(new ThrottledTable(settings.table(), pace)), kind, type);
+        return in(new NamedDocumentStore(new ThrottledTable(settings.table(), pace)));
+    }
+
+    /** Returns this registry on another view of the gateway's settings. */
+    public IamEntityRegistry<T> in(NamedDocumentStore view) {
+        return new IamEntityRegistry<>(view, kind, type);
     }
 
     /** Returns an entity, or null if it does not exist. */

@@ -14,13 +14,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The topics of all tenants. */
-public record TopicRegistry(GatewayStorageLayer gateway) {
+public record TopicRegistry(NamedDocumentStore settings) {
     private static final String KIND = "topic";
 
     /** The maximum number of topics of a user or an IAM account. */
     static final int MAX_OWNED = 1000;
 
     private static final int ATTEMPTS = 100;
+
+    public TopicRegistry(GatewayStorageLayer gateway) {
+        this(gateway.settings());
+    }
 
     /** Returns the ARN of a topic. */
     public Arn arn(String tenant, String name) {
@@ -29,9 +33,7 @@ public record TopicRegistry(GatewayStorageLayer gateway) {
 
     /** Returns a topic, or null if there is none. */
     public CompletableFuture<@Nullable Topic> find(Arn arn) {
-        return gateway.settings()
-                .find(KIND, key(arn))
-                .thenApply(stored -> stored == null ? null : Topic.of(arn, stored));
+        return settings.find(KIND, key(arn)).thenApply(stored -> stored == null ? null : Topic.of(arn, stored));
     }
 
     /**
@@ -45,8 +47,7 @@ public record TopicRegistry(GatewayStorageLayer gateway) {
 
     private CompletableFuture<Void> update(Arn arn, UnaryOperator<@Nullable Topic> edit, int attempts) {
         S3Error.OPERATION_ABORTED.throwIf(attempts == 0);
-        return gateway.settings()
-                .find(KIND, key(arn))
+        return settings.find(KIND, key(arn))
                 .thenCompose(stored -> {
                     Topic before = stored == null ? null : Topic.of(arn, stored);
                     Topic after = edit.apply(before);
@@ -60,7 +61,7 @@ public record TopicRegistry(GatewayStorageLayer gateway) {
                     }
                     return before != null && after == null
                             ? commit(change, before.owner(), -1)
-                            : gateway.settings().replace(KIND, List.of(change));
+                            : settings.replace(KIND, List.of(change));
                 })
                 .thenCompose(done -> done ? CompletableFuture.allOf() : update(arn, edit, attempts - 1));
     }
@@ -68,11 +69,11 @@ public record TopicRegistry(GatewayStorageLayer gateway) {
     /** Stores a change together with the new number of the owner's topics. */
     private CompletableFuture<Boolean> commit(NamedDocumentStore.Edit change, String owner, int added) {
         String name = "count-" + UriEncoding.encode(owner); // Without a slash, it is not the key of any topic.
-        return gateway.settings().find(KIND, name).thenCompose(stored -> {
+        return settings.find(KIND, name).thenCompose(stored -> {
             int count = (stored == null ? 0 : Integer.parseInt(stored)) + added;
             S3Error.LIMIT_EXCEEDED.throwIf(count > MAX_OWNED, "A user can have up to " + MAX_OWNED + " topics.");
             var counted = new NamedDocumentStore.Edit(name, stored, count > 0 ? Integer.toString(count) : null);
-            return gateway.settings().replace(KIND, List.of(change, counted));
+            return settings.replace(KIND, List.of(change, counted));
         });
     }
 
@@ -82,7 +83,7 @@ public record TopicRegistry(GatewayStorageLayer gateway) {
         String prefix = tenant + "/";
         return AsyncLoop.iterate(
                 prefix + after,
-                last -> gateway.settings().list(KIND, last, max).thenApply(page -> {
+                last -> settings.list(KIND, last, max).thenApply(page -> {
                     page.forEach((key, document) -> {
                         if (key.startsWith(prefix) && found.size() < max) {
                             found.add(Topic.of(arn(tenant, key.substring(prefix.length())), document));

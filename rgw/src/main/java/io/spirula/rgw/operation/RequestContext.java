@@ -8,6 +8,8 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
@@ -19,17 +21,19 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.EvaluationBudget;
+import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.ThrottledTable;
+import io.spirula.rgw.store.WriteForwardingTable;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -45,12 +49,11 @@ import org.jspecify.annotations.Nullable;
  * @param pace throttles the store accesses of the calling user
  * @param found the bucket; null if the request addresses none, or one that does not exist yet
  * @param version the version that the request concerns, if its action depends on an existing object
- * @param authorizations the checks of rights that the request has passed for this target. They are repeated at its
- *     commit if the bucket or the version has changed, because a client can delay its request's body for long.
+ * @param granted the rights on which a change of this target depends; they are judged again before its commit
  */
 public record RequestContext(
         GatewayStorageLayer gateway,
-        Authorizer access,
+        RequestAuthorization authorization,
         AuthenticatedRequest sender,
         Caller caller,
         RequestBodyBudget.Reservation memory,
@@ -60,7 +63,7 @@ public record RequestContext(
         RequestTarget target,
         @Nullable Bucket found,
         @Nullable ObjectVersion version,
-        List<Consumer<RequestContext>> authorizations) {
+        List<RequestAuthorization.GrantedRight> granted) {
     /** The largest XML or JSON document that a request may have. */
     private static final int MAX_DOCUMENT_BYTES = 4 << 20;
 
@@ -88,18 +91,74 @@ public record RequestContext(
         return target.key();
     }
 
-    /**
-     * Returns the bucket's objects. Their changes fail with AccessDenied if the bucket has withdrawn the right to them
-     * since the request began, and with SlowDown, which clients retry, if the settings for new versions have changed.
-     */
-    public BucketObjects objects() {
-        return objects(() -> version);
+    public Authorizer access() {
+        return authorization.authorizer();
     }
 
-    private BucketObjects objects(Supplier<@Nullable ObjectVersion> changed) {
+    /**
+     * Asks for a right that the request needs. It must still hold when the request commits.
+     *
+     * @throws S3Exception if it is denied, usually with AccessDenied
+     */
+    public void require(Right right) {
+        S3Exception denial = authorization.request(this, right);
+        if (denial != null) {
+            throw denial;
+        }
+    }
+
+    /** Asks for a right like {@link #require}, but returns false if it is denied. */
+    public boolean obtains(Right right) {
+        return authorization.request(this, right) == null;
+    }
+
+    /** Returns whether the caller has a right that only selects what a response shows. The ops log omits this. */
+    public boolean isAllowed(Right right) {
+        return access().judge(this, right) == null;
+    }
+
+    /** Asks for {@link Right.NotDeniedByTags} if the version that an action deletes or overwrites has tags. */
+    public void requireToReplace(Action action, @Nullable ObjectVersion present) {
+        if (present != null && present.attribute(ObjectAttributeNames.TAGS) != null) {
+            require(new Right.NotDeniedByTags(action, present));
+        }
+    }
+
+    /** Returns the versioned form of an action, such as s3:GetObjectVersion, if the request has a version ID. */
+    public Action versioned(Action action) {
+        return versionId() == null ? action : action.ofVersion();
+    }
+
+    /** Returns this context with the caller's present policies. Fails if its credentials have been revoked. */
+    public CompletableFuture<RequestContext> withCurrentCaller() {
+        return authorization.withCurrentCaller(
+                this, now -> CompletableFuture.completedFuture(with(now, found, version)));
+    }
+
+    /** Judges the granted rights again for the present caller, and fails if one of them is gone. */
+    public CompletableFuture<Void> confirmRights() {
+        return withCurrentCaller().thenAccept(now -> authorization.confirm(this, now.caller, found, null));
+    }
+
+    /**
+     * Returns the bucket's objects. Their changes fail if the caller has lost its credentials or a right since the
+     * request began, and with SlowDown, which clients retry, if the settings for new versions have changed.
+     */
+    public BucketObjects objects() {
+        return objects(() -> null);
+    }
+
+    private BucketObjects objects(Supplier<@Nullable ObjectVersion> edited) {
         return gateway.objects(bucket(), NotificationEventResolver.of(this), user(), pace)
-                .requiring(() -> gateway.buckets().readAgain(bucket()).thenAccept(now -> {
-                    authorizeAgain(now, changed.get());
+                .requiring(() -> authorization.withCurrentCaller(this, now -> confirmChange(now, edited.get())));
+    }
+
+    private CompletableFuture<Void> confirmChange(Caller current, @Nullable ObjectVersion edited) {
+        return authorization.confirmSource(
+                this,
+                current,
+                () -> gateway.buckets().readAgain(bucket()).thenAccept(now -> {
+                    authorization.confirm(this, current, now, edited);
                     requireSameSettings(now);
                 }));
     }
@@ -117,21 +176,23 @@ public record RequestContext(
                 "The bucket's settings have changed during the request. Please send it again.");
     }
 
-    private void authorizeAgain(Bucket now, @Nullable ObjectVersion present) {
-        if (!now.equals(found) || !Objects.equals(present, version)) {
-            RequestContext changed = at(target, now).with(present);
-            authorizations.forEach(check -> check.accept(changed));
-            S3Error.SLOW_DOWN.throwUnless(
-                    now.owner().equals(bucket().owner()), "The bucket's owner has changed during the request.");
-        }
-    }
-
     public BucketRegistry buckets() {
         return gateway.buckets(pace);
     }
 
+    /** Returns the users. Each change of one passes {@link #confirmRights}. */
     public UserRegistry users() {
-        return new UserRegistry(new ThrottledTable(gateway.users().table(), pace));
+        return new UserRegistry(guarded(gateway.users().table()));
+    }
+
+    /** Returns the store of IAM entities and topics. Each change of one passes {@link #confirmRights}. */
+    public NamedDocumentStore settings() {
+        return new NamedDocumentStore(guarded(gateway.settings().table()));
+    }
+
+    private Table guarded(Table table) {
+        Table paced = new ThrottledTable(table, pace);
+        return new WriteForwardingTable(paced, change -> confirmRights().thenCompose(unused -> paced.commit(change)));
     }
 
     /**
@@ -150,12 +211,17 @@ public record RequestContext(
      * instead of {@link #bucket}, because it runs again after a concurrent change.
      */
     public CompletableFuture<Response> updateBucket(int status, UnaryOperator<Bucket> edit) {
-        return buckets()
-                .update(bucket(), now -> {
-                    authorizeAgain(now, version);
+        return updateBucket(edit).thenApply(x -> Response.of(status));
+    }
+
+    /** Changes the bucket if the granted rights still hold, and returns its new state. */
+    public CompletableFuture<Bucket> updateBucket(UnaryOperator<Bucket> edit) {
+        return authorization.withCurrentCaller(
+                this,
+                current -> buckets().update(bucket(), now -> {
+                    authorization.confirm(this, current, now, null);
                     return edit.apply(now);
-                })
-                .thenApply(x -> Response.of(status));
+                }));
     }
 
     /** Returns the id of the version that the request addresses, or null if it is for the current one. */
@@ -214,43 +280,39 @@ public record RequestContext(
     }
 
     public RequestContext with(@Nullable ObjectVersion other) {
-        return new RequestContext(
-                gateway, access, sender, caller, memory, keepAlive, budget, pace, target, found, other, authorizations);
+        return with(caller, found, other);
     }
 
-    /** Returns a copy of this context that addresses another object of the same bucket. */
-    public RequestContext at(Bytes key, @Nullable String versionId) {
-        RequestTarget other = new RequestTarget(target.tenant(), target.bucket(), key, versionId);
+    RequestContext with(Caller current, @Nullable Bucket bucket, @Nullable ObjectVersion other) {
         return new RequestContext(
                 gateway,
-                access,
+                authorization,
                 sender,
-                caller,
+                current,
                 memory,
                 keepAlive,
                 budget,
                 pace,
-                other,
-                found,
-                null,
-                new ArrayList<>());
-    }
-
-    /** Returns a copy of this context that addresses an object of another bucket. */
-    public RequestContext at(RequestTarget other, Bucket bucket) {
-        return new RequestContext(
-                gateway,
-                access,
-                sender,
-                caller,
-                memory,
-                keepAlive,
-                budget,
-                pace,
-                other,
+                target,
                 bucket,
-                null,
-                new ArrayList<>());
+                other,
+                granted);
+    }
+
+    /** Returns a copy of this context that addresses another object of the same bucket, and has no rights yet. */
+    public RequestContext at(Bytes key, @Nullable String versionId) {
+        return at(new RequestTarget(target.tenant(), target.bucket(), key, versionId), found, new ArrayList<>());
+    }
+
+    /** Returns a copy of this context for another target. This request's commit depends on the rights there, too. */
+    public RequestContext at(RequestTarget other, Bucket bucket) {
+        return at(other, bucket, granted);
+    }
+
+    private RequestContext at(
+            RequestTarget other, @Nullable Bucket bucket, List<RequestAuthorization.GrantedRight> rights) {
+        return new RequestContext(
+                gateway, authorization, sender, caller, memory, keepAlive, budget, pace, other, bucket, null, rights);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.policy.Arn;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,5 +58,10 @@ public record RequestTarget(
             throw S3Exception.ofArgument("x-amz-copy-source", "The copy source must have the form bucket/key.");
         }
         return of(sendersTenant, whole.substring(0, slash), Bytes.of(whole.substring(slash + 1)), version);
+    }
+
+    /** Returns the ARN of the bucket or the object. */
+    Arn arn() {
+        return key.isEmpty() ? Arn.ofBucket(tenant, bucket) : Arn.ofObject(tenant, bucket, key.utf8());
     }
 }

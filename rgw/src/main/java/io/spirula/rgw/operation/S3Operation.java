@@ -3,7 +3,7 @@ package io.spirula.rgw.operation;
 import io.spirula.rgw.message.Response;
 import java.util.concurrent.CompletableFuture;
 
-/** One operation of S3. Runs after the sender was authenticated and the route's action was allowed. */
+/** One operation of S3. Its route has its {@link DeclaredRights}. */
 @FunctionalInterface
 public interface S3Operation {
     /** Returns the response. Fails with an {@link io.spirula.rgw.message.S3Exception} that the client gets. */

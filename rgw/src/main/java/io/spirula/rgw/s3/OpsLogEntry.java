@@ -1,5 +1,7 @@
 package io.spirula.rgw.s3;
 
+import static io.spirula.rgw.operation.AuditTrail.cut;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.format.Formatter;
@@ -10,6 +12,7 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.operation.AuditTrail;
 import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The line of one request in the ops log, which is written when the response has been sent. It is a JSON object with
- * most fields of Ceph's rgw_format_ops_log_entry, and with {@code object} and {@code error_reason}.
+ * most fields of Ceph's rgw_format_ops_log_entry, and with {@code object}, {@code error_reason} and the
+ * {@link AuditTrail}.
  */
 final class OpsLogEntry {
     /** The parameters whose values are logged. Others may be signatures, tokens or passwords. */
@@ -36,11 +40,10 @@ final class OpsLogEntry {
     /** The names that are logged. In a URL that was encoded twice, the whole query is one name. */
     private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
 
-    private static final int TEXT_CHARS_MAX = 2048;
-
     private final Request request;
     private final Clock clock;
     private final Consumer<String> log;
+    private final AuditTrail audit = new AuditTrail();
     private final Instant time;
     private final long sinceNanos;
     private String bucket = "";
@@ -55,6 +58,10 @@ final class OpsLogEntry {
         this.log = log;
         time = clock.now();
         sinceNanos = clock.nanoTime();
+    }
+
+    AuditTrail audit() {
+        return audit;
     }
 
     void started(RequestContext call) {
@@ -99,6 +106,7 @@ final class OpsLogEntry {
                 .put("referrer", cut(request.headers().get("referer", "").split("\\?", 2)[0]))
                 .put("trans_id", request.headers().get(NotificationEventResolver.REQUEST_ID, ""))
                 .put("bytes_received", receivedBytes);
+        audit.write(line);
         LoggedBody body = new LoggedBody(response, line);
         if (response.body() == ByteSource.EMPTY) {
             body.write();
@@ -116,10 +124,6 @@ final class OpsLogEntry {
     private static String shown(QueryParameters.Parameter parameter) {
         String name = NAME.matcher(parameter.name()).matches() ? parameter.name() : "*";
         return parameter.value().isEmpty() ? name : name + "=" + (HARMLESS.contains(name) ? parameter.value() : "*");
-    }
-
-    private static String cut(String text) {
-        return text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX));
     }
 
     private final class LoggedBody implements ByteSource {

@@ -9,6 +9,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.AuditTrail;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.ratelimit.RateLimiter;
@@ -149,6 +150,12 @@ final class RequestUsageMeter {
         }
         uses.add(limiter.use(name, limit, read));
         return uses.getLast();
+    }
+
+    /** Returns the request's audit trail, or null if there is no ops log. */
+    @Nullable
+    AuditTrail audit() {
+        return entry == null ? null : entry.audit();
     }
 
     void authenticated(AuthenticatedRequest sender) {

@@ -1,13 +1,19 @@
 package io.spirula.rgw.s3;
 
+import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of the S3 routing table: the operation to run and the IAM action that authorizes it.
+ * One entry of the S3 routing table: an operation and its declared rights.
  *
- * @param action what the sender must be allowed to do; null if the operation checks it
  * @param category the name of such requests in the usage log
  */
-record Route(S3Operation operation, @Nullable Action action, String category) {}
+record Route(S3Operation operation, DeclaredRights rights, String category) {
+    /** Returns the action that is judged before the operation runs, or null if its resources need a lookup. */
+    @Nullable
+    Action action() {
+        return rights.isOnTarget() ? rights.action() : null;
+    }
+}

@@ -1,6 +1,11 @@
 package io.spirula.rgw.s3;
 
+import static io.spirula.rgw.operation.DeclaredRights.afterLookup;
+import static io.spirula.rgw.operation.DeclaredRights.onTarget;
 import static io.spirula.rgw.policy.Action.*;
+import static io.spirula.rgw.policy.Action.BYPASS_GOVERNANCE_RETENTION;
+import static io.spirula.rgw.policy.Action.LIST_MULTIPART_UPLOAD_PARTS;
+import static io.spirula.rgw.policy.Action.PUBLISH;
 
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.iam.action.WebIdentityAction;
@@ -10,6 +15,7 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
@@ -51,6 +57,7 @@ import io.spirula.rgw.s3.object.CopyObject;
 import io.spirula.rgw.s3.object.DeleteObject;
 import io.spirula.rgw.s3.object.GetObject;
 import io.spirula.rgw.s3.object.GetObjectAttributes;
+import io.spirula.rgw.s3.object.PostObject;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.tagging.BucketTagging;
 import io.spirula.rgw.s3.tagging.ObjectTagging;
@@ -63,7 +70,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the operation of a request by its method, its target and the subresource in its query. */
 final class Routes {
@@ -85,19 +91,49 @@ final class Routes {
             max-buckets max-keys prefix start-after
             """.split("\\s+"));
 
+    /** An upload may set an ACL, tags and locks through its headers. */
+    private static final DeclaredRights UPLOAD =
+            onTarget(PUT_OBJECT, PUT_OBJECT_ACL, PUT_OBJECT_TAGGING, PUT_OBJECT_RETENTION, PUT_OBJECT_LEGAL_HOLD);
+
+    /** A copy is an upload that also reads its source, with the tags. */
+    private static final DeclaredRights COPY = onTarget(
+            PUT_OBJECT,
+            PUT_OBJECT_ACL,
+            PUT_OBJECT_TAGGING,
+            PUT_OBJECT_RETENTION,
+            PUT_OBJECT_LEGAL_HOLD,
+            GET_OBJECT,
+            GET_OBJECT_TAGGING);
+
+    /** A download shows the locks that the caller may read. */
+    private static final DeclaredRights DOWNLOAD = onTarget(GET_OBJECT, GET_OBJECT_RETENTION, GET_OBJECT_LEGAL_HOLD);
+
+    private static final DeclaredRights BUCKET_LIST = onTarget(LIST_ALL_MY_BUCKETS, LIST_BUCKET, GET_BUCKET_LOCATION);
+
+    private static final DeclaredRights NEW_BUCKET = onTarget(
+            CREATE_BUCKET,
+            PUT_BUCKET_ACL,
+            PUT_BUCKET_OBJECT_LOCK_CONFIGURATION,
+            PUT_BUCKET_VERSIONING,
+            PUT_BUCKET_OWNERSHIP_CONTROLS);
+
+    static final Route FORM = new Route(new PostObject(), UPLOAD, "post_obj");
+    static final Route WEBSITE_PAGE = new Route(new GetObject(), DOWNLOAD, "get_obj");
+
     private final Map<String, Route> routes = new HashMap<>();
 
     private final Set<GatewayApi> apis;
 
     Routes(Executor reactor, Set<GatewayApi> apis, WebIdentityAction webIdentity, long heapBytes) {
         this.apis = apis;
-        add("service GET", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets");
-        add("service HEAD", new ListBuckets(), LIST_ALL_MY_BUCKETS, "list_buckets"); // Load balancers probe with it.
-        add("service POST", new AwsQueryProtocol(apis, webIdentity, TopicOperations::run), null);
+        add("service GET", new ListBuckets(), BUCKET_LIST, "list_buckets");
+        add("service HEAD", new ListBuckets(), BUCKET_LIST, "list_buckets"); // Load balancers probe with it.
+        // The form names the operation, which has its own declaration.
+        add("service POST", new AwsQueryProtocol(apis, webIdentity, TopicOperations::run), DeclaredRights.NONE);
 
         add("service GET usage", new GetUsageOperation(), LIST_ALL_MY_BUCKETS, "get_self_usage");
 
-        add("bucket PUT", new CreateBucket(), CREATE_BUCKET, "create_bucket");
+        add("bucket PUT", new CreateBucket(), NEW_BUCKET, "create_bucket");
         add("bucket DELETE", new DeleteBucket(), DELETE_BUCKET);
         add("bucket HEAD", new HeadBucket(), LIST_BUCKET, "stat_bucket");
         add("bucket GET", new ListObjects(reactor, heapBytes), LIST_BUCKET, "list_bucket");
@@ -131,9 +167,13 @@ final class Routes {
         add("bucket PUT lifecycle", BucketLifecycle::put, PUT_LIFECYCLE_CONFIGURATION);
         add("bucket DELETE lifecycle", BucketLifecycle::delete, PUT_LIFECYCLE_CONFIGURATION);
         add("bucket GET notification", BucketNotification::get, GET_BUCKET_NOTIFICATION);
-        add("bucket PUT notification", BucketNotification::put, PUT_BUCKET_NOTIFICATION);
+        add("bucket PUT notification", BucketNotification::put, onTarget(PUT_BUCKET_NOTIFICATION, PUBLISH));
         add("bucket DELETE notification", BucketNotification::delete, PUT_BUCKET_NOTIFICATION);
-        add("bucket POST delete", new DeleteObjects(), null, "multi_object_delete");
+        add(
+                "bucket POST delete",
+                new DeleteObjects(),
+                afterLookup(DELETE_OBJECT, BYPASS_GOVERNANCE_RETENTION),
+                "multi_object_delete");
 
         add("bucket GET acl", AclOperations::getOfBucket, GET_BUCKET_ACL);
         add("bucket PUT acl", AclOperations::putOfBucket, PUT_BUCKET_ACL);
@@ -148,11 +188,11 @@ final class Routes {
         add("bucket PUT ownershipControls", OwnershipControls::put, PUT_BUCKET_OWNERSHIP_CONTROLS);
         add("bucket DELETE ownershipControls", OwnershipControls::delete, PUT_BUCKET_OWNERSHIP_CONTROLS);
 
-        add("object GET", new GetObject(), GET_OBJECT);
-        add("object HEAD", new GetObject(), GET_OBJECT, "get_obj");
-        add("object PUT", new PutObject(), PUT_OBJECT);
-        add("object PUT copy", new CopyObject(), PUT_OBJECT, "copy_obj");
-        add("object DELETE", new DeleteObject(), DELETE_OBJECT);
+        add("object GET", new GetObject(), DOWNLOAD);
+        add("object HEAD", new GetObject(), DOWNLOAD, "get_obj");
+        add("object PUT", new PutObject(), UPLOAD);
+        add("object PUT copy", new CopyObject(), COPY, "copy_obj");
+        add("object DELETE", new DeleteObject(), onTarget(DELETE_OBJECT, BYPASS_GOVERNANCE_RETENTION));
 
         add("object GET acl", AclOperations::getOfObject, GET_OBJECT_ACL);
         add("object PUT acl", AclOperations::putOfObject, PUT_OBJECT_ACL);
@@ -162,16 +202,20 @@ final class Routes {
         add("object PUT tagging", ObjectTagging.PUT, PUT_OBJECT_TAGGING);
         add("object DELETE tagging", ObjectTagging::delete, DELETE_OBJECT_TAGGING);
         add("object GET retention", ObjectRetention::get, GET_OBJECT_RETENTION);
-        add("object PUT retention", ObjectRetention.PUT, PUT_OBJECT_RETENTION);
+        add("object PUT retention", ObjectRetention.PUT, onTarget(PUT_OBJECT_RETENTION, BYPASS_GOVERNANCE_RETENTION));
         add("object GET legal-hold", LegalHold::get, GET_OBJECT_LEGAL_HOLD);
         add("object PUT legal-hold", LegalHold.PUT, PUT_OBJECT_LEGAL_HOLD);
 
-        add("object POST uploads", new CreateMultipartUpload(), PUT_OBJECT, "init_multipart");
+        add("object POST uploads", new CreateMultipartUpload(), UPLOAD, "init_multipart");
         add("object PUT uploadId", new UploadPart(), PUT_OBJECT, "put_obj");
-        add("object PUT uploadId+copy", new UploadPartCopy(), PUT_OBJECT, "put_obj");
+        add("object PUT uploadId+copy", new UploadPartCopy(), onTarget(PUT_OBJECT, GET_OBJECT), "put_obj");
         add("object POST uploadId", new CompleteMultipartUpload(), PUT_OBJECT, "complete_multipart");
         add("object DELETE uploadId", new AbortMultipartUpload(), ABORT_MULTIPART_UPLOAD, "abort_multipart");
-        add("object GET uploadId", new ListParts(), null, "list_multipart");
+        add(
+                "object GET uploadId",
+                new ListParts(),
+                afterLookup(LIST_MULTIPART_UPLOAD_PARTS, PUT_OBJECT),
+                "list_multipart");
     }
 
     private void document(BucketXmlConfiguration document, Action read, Action write) {
@@ -188,8 +232,16 @@ final class Routes {
         throw S3Error.REPLICATION_CONFIGURATION_NOT_FOUND.ofBucket(call.bucket().name());
     }
 
+    private void add(String request, S3Operation operation, Action action) {
+        add(request, operation, onTarget(action));
+    }
+
+    private void add(String request, S3Operation operation, Action action, String category) {
+        add(request, operation, onTarget(action), category);
+    }
+
     /** Adds a route and derives its usage log category, such as {@code get_obj}, from the method and subresource. */
-    private void add(String request, S3Operation operation, @Nullable Action action) {
+    private void add(String request, S3Operation operation, DeclaredRights rights) {
         String[] words = request.split(" ");
         String kind = words[0].equals("bucket") ? "bucket" : "obj";
         String subresource = words.length > 2 ? words[2] : "";
@@ -200,7 +252,7 @@ final class Routes {
             case "tagging" -> kind + "_tags";
             default -> kind + "_" + subresource.replace('-', '_').replaceAll("([a-z])([A-Z])", "$1_$2");
         };
-        add(request, operation, action, (words[1] + "_" + subject).toLowerCase(Locale.ROOT));
+        add(request, operation, rights, (words[1] + "_" + subject).toLowerCase(Locale.ROOT));
     }
 
     /**
@@ -208,8 +260,8 @@ final class Routes {
      *
      * @param request the target type, method and optional subresource, such as {@code bucket GET acl}
      */
-    private void add(String request, S3Operation operation, @Nullable Action action, String category) {
-        routes.put(request, new Route(operation, action, category));
+    private void add(String request, S3Operation operation, DeclaredRights rights, String category) {
+        routes.put(request, new Route(operation, rights, category));
     }
 
     /** Returns all routes by their requests, such as {@code bucket GET acl}. */

@@ -30,6 +30,9 @@ public final class CachedTable implements ForwardingTable {
      */
     private static final Duration TTL = Duration.ofMinutes(1);
 
+    /** The {@link #revision} of a table that may miss the changes of other gateways. */
+    public static final long UNKNOWN_REVISION = -1;
+
     private record CacheKey(Bytes row, CellAddress cell) {
         long size() {
             return 100L + row.size() + cell.column().size();
@@ -97,6 +100,19 @@ public final class CachedTable implements ForwardingTable {
             add(row, found, before);
             return found;
         });
+    }
+
+    /**
+     * Returns a number that grows before a change of an existing cell is acknowledged, or {@link #UNKNOWN_REVISION}.
+     */
+    public long revision() {
+        CacheInvalidationChannel.Subscription subscribed = subscription;
+        if (subscribed == null || !subscribed.isCurrent()) {
+            return UNKNOWN_REVISION;
+        }
+        synchronized (this) {
+            return changes;
+        }
     }
 
     private Map<CellAddress, Bytes> find(Bytes row, Collection<CellAddress> cells) {

@@ -7,7 +7,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -286,6 +289,18 @@ class SignatureV4Test {
         assertThat(Requests.readAll(sender.request().body())).isEqualTo(body);
         assertThat(error(Requests.of("POST", "/", ByteSource.of(Bytes.of("Action=DeleteUser")), headers)))
                 .isEqualTo("SignatureDoesNotMatch");
+
+        Map<String, UserSecretKey> keys =
+                new HashMap<>(Map.of(Requests.ACCESS_KEY, new UserSecretKey("example", Requests.SECRET, null)));
+        ByteSource revoking = ByteSource.of(body).through(piece -> piece.whenComplete((x, error) -> keys.clear()));
+        Authenticator late = new Authenticator(
+                (key, token) -> CompletableFuture.completedFuture(keys.get(key)),
+                Requests.clock("2026-05-04T03:02:01Z"));
+        assertThat(Requests.error(
+                        () -> Requests.get(late.authenticate(Requests.of("POST", "/", revoking, headers), null))))
+                .as("a key that is revoked while the body arrives")
+                .isEqualTo("InvalidAccessKeyId");
+
         Bytes large = Bytes.zeros(600_000);
         assertThat(error(Requests.of(
                         "POST", "/", Requests.pieces(Bytes.concat(List.of(large, large)), 600_000), headers)))

@@ -2,14 +2,19 @@ package io.spirula.rgw.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.json.Jackson;
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
+import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.iam.WebIdentitySettings;
 import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.xml.XmlElement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,5 +92,79 @@ class OpsLogTest {
                 "https://example.org/?token=hush");
         s3.send("PUT", "/admin/user?secret-key=hush&uid=carol");
         assertThat(lines).hasSize(4).noneMatch(line -> line.contains("hush"));
+    }
+
+    private JsonNode lastLine() throws IOException {
+        return Jackson.mapper().readTree(lines.getLast());
+    }
+
+    private List<String> decisions() throws IOException {
+        return lastLine()
+                .path("authorizations")
+                .valueStream()
+                .map(decision -> decision.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
+                .toList();
+    }
+
+    @Test
+    void theLogNamesChangesOfRights() throws IOException {
+        s3.gateway.users().update("alice", UserCaps::withAll).join();
+
+        s3.sendAs(
+                "alice",
+                "POST",
+                "/",
+                "Action=AttachUserPolicy&UserName=bob&PolicyArn=arn:aws:iam::aws:policy/readwrite");
+        assertThat(decisions()).containsExactly("iam:AttachUserPolicy arn:aws:iam:::user/bob true");
+        assertThat(lastLine().at("/details/PolicyArn").asText()).endsWith("policy/readwrite");
+
+        s3.send("PUT", "/admin/user?caps&uid=bob&user-caps=usage%3Dread");
+        assertThat(last("action")).isEqualTo("users=write");
+        assertThat(lastLine().at("/details/caps").asText()).isEqualTo("usage=read");
+    }
+
+    @Test
+    void theLogHasTheAccessKeyOfANewSessionButNotItsSecrets() throws IOException {
+        XmlElement keys = s3.sendAs("alice", "POST", "/", "Action=GetSessionToken")
+                .xml("GetSessionTokenResponse")
+                .path("GetSessionTokenResult")
+                .path("Credentials");
+
+        assertThat(last("action")).isEqualTo("sts:GetSessionToken");
+        assertThat(lastLine().at("/details/issued_access_key_id").asText()).isEqualTo(keys.required("AccessKeyId"));
+        assertThat(lines.getLast()).doesNotContain(keys.required("SecretAccessKey"), keys.required("SessionToken"));
+    }
+
+    @Test
+    void theLogNamesTheSourceOfACopy() throws IOException {
+        s3.send("PUT", "/photos/copy", "x-amz-copy-source", "photos/cat?versionId=null");
+        assertThat(decisions())
+                .containsExactly(
+                        "s3:PutObject arn:aws:s3:::photos/copy true",
+                        "s3:GetObjectVersion arn:aws:s3:::photos/cat null true");
+
+        s3.sendAs("bob", "PUT", "/loot", "");
+        s3.sendAs("bob", "PUT", "/loot/cat", "", "x-amz-copy-source", "photos/cat");
+        assertThat(decisions()).endsWith("s3:GetObject arn:aws:s3:::photos/cat false");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"150, false", "1000, true"})
+    void theLogNamesDeletedKeysUpToALimit(int keyChars, boolean omits) throws IOException {
+        String prefix = "k".repeat(keyChars);
+        s3.sendAs(
+                "alice",
+                "POST",
+                "/photos?delete",
+                IntStream.range(0, 1000)
+                        .mapToObj(i -> "<Object><Key>" + prefix + i + "</Key></Object>")
+                        .collect(Collectors.joining("", "<Delete>", "</Delete>")));
+
+        int omitted = lastLine().path("authorizations_omitted").asInt();
+        assertThat(omitted > 0).isEqualTo(omits);
+        assertThat(decisions())
+                .hasSize(1001 - omitted)
+                .contains("s3:DeleteObject arn:aws:s3:::photos/" + prefix + "0 true");
+        assertThat(lines.getLast().length()).isLessThan(260 << 10);
     }
 }

@@ -18,6 +18,10 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.DeclaredRights;
+import io.spirula.rgw.operation.RequestAuthorization;
+import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.usage.UsageFilter;
 import io.spirula.rgw.zone.RealmMembership;
@@ -26,35 +30,62 @@ import io.spirula.rgw.zone.ZoneConfigStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the requests below {@code /admin}. Each needs a capability of the sender, such as users=write.
  *
  * @param entry the first part of the path (Ceph's rgw_admin_entry); empty to serve no administration
  */
-public record AdminApi(GatewayStorageLayer gateway, UserAdmin users, String entry) {
+public record AdminApi(UserAdmin users, String entry) {
+    /** A resource of the API, with the type of capability that it needs: "read" for GET, and otherwise "write". */
+    private record AdminResource(
+            String capability, BiFunction<AdminApiRequest, List<String>, CompletableFuture<Response>> handler) {}
+
+    private static final Map<String, AdminResource> RESOURCES = Map.of(
+            "user", new AdminResource("users", (call, path) -> new UserApi(call).run()),
+            "account", new AdminResource("accounts", (call, path) -> account(call)),
+            "bucket", new AdminResource("buckets", (call, path) -> new BucketApi(call).run()),
+            "ratelimit", new AdminResource("ratelimit", (call, path) -> new QuotaAndRateLimitApi(call).rateLimit()),
+            "usage", new AdminResource("usage", (call, path) -> usage(call)),
+            "metadata", new AdminResource("metadata", AdminApi::metadata),
+            "info", new AdminResource("info", (call, path) -> info(call)),
+            "config", new AdminResource("zone", (call, path) -> zone(call, false)),
+            "sync", new AdminResource("zone", (call, path) -> zone(call, true)));
+
+    /** The parameters that the ops log shows, by their names in radosgw-admin. Others may be secrets. */
+    private static final List<String> LOGGED = List.of(
+            "access",
+            "account-id",
+            "admin",
+            "bucket",
+            "caps",
+            "object",
+            "subuser",
+            "suspended",
+            "system",
+            "tenant",
+            "uid");
+
     /** Returns whether a request is one of this API. */
     public boolean serves(Request request) {
         return !entry.isEmpty()
                 && (request.path().equals("/" + entry) || request.path().startsWith("/" + entry + "/"));
     }
 
-    /**
-     * Answers a request. Fails with an S3Exception, whose code is Ceph's.
-     *
-     * @param user the sender; null if the request is anonymous
-     */
-    public CompletableFuture<Response> handle(@Nullable User user, Request request) {
-        String path = request.path().substring(1 + entry.length());
+    /** Answers a request. Fails with an S3Exception, whose code is Ceph's. */
+    public CompletableFuture<Response> handle(RequestContext call) {
+        // Even reading is too much for a limited key, because the answers contain other keys.
+        call.require(Right.Only.PERMANENT_FULL_KEY);
+        String path = call.request().path().substring(1 + entry.length());
         List<String> parts = new ArrayList<>(Arrays.asList(path.split("/")));
         parts.removeIf(String::isEmpty);
-        CompletableFuture<Response> answer =
-                FutureFailures.attempt(() -> run(AdminApiRequest.of(gateway, users, user, request), parts));
+        CompletableFuture<Response> answer = FutureFailures.attempt(() -> run(AdminApiRequest.of(call, users), parts));
         return answer.exceptionally(error -> {
             Throwable cause = Futures.cause(error);
             throw cause instanceof AdminException refused
@@ -64,17 +95,15 @@ public record AdminApi(GatewayStorageLayer gateway, UserAdmin users, String entr
     }
 
     private static CompletableFuture<Response> run(AdminApiRequest call, List<String> path) {
-        return switch (path.isEmpty() ? "" : path.getFirst()) {
-            case "user" -> new UserApi(call.needing("users")).run();
-            case "account" -> account(call.needing("accounts"));
-            case "bucket" -> new BucketApi(call.needing("buckets")).run();
-            case "ratelimit" -> new QuotaAndRateLimitApi(call.needing("ratelimit")).rateLimit();
-            case "usage" -> usage(call.needing("usage"));
-            case "metadata" -> metadata(call.needing("metadata"), path);
-            case "info" -> info(call.needing("info"));
-            case "config", "sync" -> zone(call.needing("zone"), path.getFirst().equals("sync"));
-            default -> throw notAllowed();
-        };
+        AdminResource resource =
+                S3Error.METHOD_NOT_ALLOWED.throwIfNull(RESOURCES.get(path.isEmpty() ? "" : path.getFirst()));
+        Right needed = new Right.Capability(
+                resource.capability, !call.request().method().equals("GET"));
+        RequestAuthorization authorization = call.context().authorization();
+        authorization.declare(DeclaredRights.of(needed));
+        LOGGED.forEach(name -> authorization.logDetail(name, call.parameters().text(name)));
+        call.context().require(needed);
+        return resource.handler.apply(call, path);
     }
 
     /** Handles {@code GET /admin/info}: returns the cluster's fsid, which Rook checks. Ceph: rgw_rest_info.cc. */

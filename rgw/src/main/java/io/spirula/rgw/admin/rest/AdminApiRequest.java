@@ -7,16 +7,12 @@ import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.UserAdmin;
-import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.xml.XmlFormatter;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,15 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request to the Admin Ops API.
  *
- * @param user the sender; null if the request is anonymous
  * @param parameters the query, with the names that radosgw-admin's options have
  */
-record AdminApiRequest(
-        GatewayStorageLayer gateway,
-        UserAdmin users,
-        @Nullable User user,
-        Request request,
-        AdminParameters parameters) {
+record AdminApiRequest(RequestContext context, UserAdmin users, AdminParameters parameters) {
     /** Maps Admin Ops query parameters to radosgw-admin options where their names differ. */
     private static final Map<String, String> NAMES = Map.of(
             "user-caps",
@@ -50,51 +40,38 @@ record AdminApiRequest(
             "name",
             "account-name");
 
-    static AdminApiRequest of(GatewayStorageLayer gateway, UserAdmin users, @Nullable User user, Request request) {
+    static AdminApiRequest of(RequestContext context, UserAdmin users) {
         Map<String, String> values = new HashMap<>();
-        for (QueryParameters.Parameter parameter : request.query().all()) {
+        for (QueryParameters.Parameter parameter : context.query().all()) {
             // The first one of a name may be a subresource, such as subuser in "?subuser&subuser=alice:s".
             if (!parameter.value().isEmpty() || !values.containsKey(parameter.name())) {
                 values.put(NAMES.getOrDefault(parameter.name(), parameter.name()), parameter.value());
             }
         }
-        return new AdminApiRequest(gateway, users, user, request, new AdminParameters(values));
+        return new AdminApiRequest(context, users, new AdminParameters(values));
     }
 
     /** Returns whether the query has a name, with or without a value. */
     boolean has(String name) {
-        return request.query().has(name);
+        return context.query().has(name);
     }
 
-    /**
-     * Returns this request after checking the caller's admin capability of a type: GET needs "read", other methods need
-     * "write". Fails with AccessDenied.
-     */
-    AdminApiRequest needing(String type) {
-        int needed = request.method().equals("GET") ? UserCaps.READ : UserCaps.WRITE;
-        if (user == null || !user.isAdministrator() && !UserCaps.allow(user, type, needed)) {
-            throw S3Exception.denied(
-                    "The user lacks the capability " + type + (needed == UserCaps.READ ? "=read." : "=write."));
-        }
-        OperationMask mask = OperationMask.of(user.settings().get(UserSettingNames.OPERATIONS));
-        S3Error.ACCESS_DENIED.throwUnless(
-                switch (request.method()) {
-                    case "GET" -> mask.read();
-                    case "DELETE" -> mask.delete();
-                    default -> mask.write();
-                },
-                "The user's op_mask excludes this method.");
-        return this;
+    GatewayStorageLayer gateway() {
+        return context.gateway();
+    }
+
+    Request request() {
+        return context.request();
     }
 
     BucketAdmin buckets() {
-        return new BucketAdmin(gateway);
+        return new BucketAdmin(gateway());
     }
 
     /** Returns this request with the gen-secret option added, unless the client sent {@code generate-key=false}. */
     AdminApiRequest withGeneratedKey() {
         return parameters.isOn("generate-key", true)
-                ? new AdminApiRequest(gateway, users, user, request, parameters.with("gen-secret", ""))
+                ? new AdminApiRequest(context, users, parameters.with("gen-secret", ""))
                 : this;
     }
 

@@ -3,7 +3,6 @@ package io.spirula.rgw.admin.rest;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.Jackson;
 import io.spirula.rgw.admin.AdminError;
@@ -117,7 +116,7 @@ record QuotaAndRateLimitApi(AdminApiRequest call) {
         return ByteAccumulator.all(call.request().body(), size -> {
                     AdminError.INVALID.throwIf(size > MAX_BODY_BYTES, "The body is too long.");
                 })
-                .thenApply(Bytes::utf8);
+                .thenCompose(body -> call.context().confirmRights().thenApply(unused -> body.utf8()));
     }
 
     /** Shows or changes the rate limit of a user or a bucket, as newer releases of Ceph do. */

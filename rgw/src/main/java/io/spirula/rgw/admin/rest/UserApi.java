@@ -1,7 +1,6 @@
 package io.spirula.rgw.admin.rest;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.UserAdmin;
@@ -10,6 +9,7 @@ import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.Response;
+import io.spirula.rgw.operation.Right;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,10 +48,9 @@ record UserApi(AdminApiRequest call) {
      * Rejects a request that sets a user's system or admin flag, unless the caller is itself a system or admin user.
      */
     private void checkFlags() {
-        User sender = call.user();
         for (String flag : List.of(UserSettingNames.SYSTEM, UserSettingNames.ADMIN)) {
-            if (call.parameters().isOn(flag) && (sender == null || !sender.isAdministrator())) {
-                throw AdminError.INVALID.exception("only a system user may set the flag " + flag);
+            if (call.parameters().isOn(flag)) {
+                call.context().require(new Right.AdminFlag(flag));
             }
         }
     }

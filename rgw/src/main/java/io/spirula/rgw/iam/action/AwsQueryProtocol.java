@@ -1,21 +1,21 @@
 package io.spirula.rgw.iam.action;
 
-import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
+import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.xml.ErrorDocument;
 import io.spirula.rgw.xml.XmlWriter;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Dispatches IAM, STS and SNS requests, which are POST forms whose Action parameter names the operation. */
 public final class AwsQueryProtocol implements S3Operation {
-    /** An operation of IAM or STS. */
-    @FunctionalInterface
-    interface ActionHandler {
-        CompletableFuture<Response> run(IamRequest request);
-    }
+    /** The parameters that the ops log shows. Others may be secrets, or long documents. */
+    private static final List<String> LOGGED = List.of(
+            "GroupName", "PolicyArn", "PolicyName", "RoleName", "RoleSessionName", "Status", "UserName", "VersionId");
 
     private static final int MAX_PARAMETERS = 2000;
 
-    private final Map<String, ActionHandler> actions = new HashMap<>();
+    private final QueryOperations iam = new QueryOperations();
+    private final QueryOperations sts = new QueryOperations();
+    private final Set<GatewayApi> apis;
 
     private final BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others;
 
@@ -45,58 +45,64 @@ public final class AwsQueryProtocol implements S3Operation {
             Set<GatewayApi> apis,
             WebIdentityAction webIdentity,
             BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others) {
-        this.others = (call, form) -> {
-            GatewayApi.NOTIFICATIONS.require(apis);
-            return others.apply(call, form);
-        };
-        UserActions.addTo(actions);
-        AccessKeyActions.addTo(actions);
-        GroupActions.addTo(actions);
-        RoleActions.addTo(actions);
-        PolicyActions.addTo(actions);
-        ManagedPolicyActions.addTo(actions);
-        OidcProviderActions.addTo(actions);
-        // As on AWS without MFA, credentials from GetSessionToken can use STS but not IAM.
-        actions.replaceAll((name, action) -> request -> {
-            GatewayApi.IAM.require(apis);
-            S3Error.NOT_IMPLEMENTED.throwIf(
-                    request.find("PermissionsBoundary") != null, "The gateway has no permissions boundaries.");
-            S3Error.ACCESS_DENIED.throwIf(
-                    request.caller().isUserSession(), "Temporary credentials of a user cannot use IAM.");
-            return action.run(request);
-        });
-        Map<String, ActionHandler> sts = new TreeMap<>();
+        this.apis = apis;
+        this.others = others;
+        UserActions.addTo(iam);
+        AccessKeyActions.addTo(iam);
+        GroupActions.addTo(iam);
+        RoleActions.addTo(iam);
+        PolicyActions.addTo(iam);
+        ManagedPolicyActions.addTo(iam);
+        OidcProviderActions.addTo(iam);
         StsActions.addTo(sts);
-        sts.put("AssumeRoleWithWebIdentity", webIdentity::run);
-        sts.forEach((name, action) -> actions.put(name, request -> {
-            GatewayApi.STS.require(apis);
-            return action.run(request);
-        }));
+        sts.add(
+                "AssumeRoleWithWebIdentity",
+                DeclaredRights.afterLookup(Action.ASSUME_ROLE_WITH_WEB_IDENTITY, Action.TAG_SESSION),
+                webIdentity::run);
     }
 
     /** Returns the names of all operations of IAM and STS. */
     public SortedSet<String> names() {
-        return new TreeSet<>(actions.keySet());
+        SortedSet<String> names = new TreeSet<>(iam.names());
+        names.addAll(sts.names());
+        return names;
     }
 
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
-        S3Error.ACCESS_DENIED.throwUnless(
-                call.caller().key().allowsManagement(), "IAM and STS need a key with full control.");
+        call.require(Right.Only.MANAGEMENT_KEY);
         return call.document().thenCompose(body -> {
             String query = call.request().rawQuery();
             String text = query.isEmpty() ? body.utf8() : query + "&" + body.utf8();
             if (text.chars().filter(c -> c == '&').count() >= MAX_PARAMETERS) {
                 throw S3Error.INVALID_ARGUMENT.exception("A form has up to " + MAX_PARAMETERS + " parameters.");
             }
-            QueryParameters form = new QueryParameters(text);
-            ActionHandler action = actions.get(form.get("Action", ""));
-            AuthType type = call.sender().type();
-            S3Error.ACCESS_DENIED.throwIf(
-                    action != null && (type == AuthType.HEADER_V2 || type == AuthType.QUERY_V2),
-                    "IAM and STS need a signature of version 4.");
-            return action == null ? others.apply(call, form) : action.run(new IamRequest(call, form));
+            // The client may have delayed the form, so even a read needs the present rights.
+            return call.withCurrentCaller().thenCompose(current -> dispatch(current, new QueryParameters(text)));
         });
+    }
+
+    private CompletableFuture<Response> dispatch(RequestContext call, QueryParameters form) {
+        call.require(Right.Only.MANAGEMENT_KEY);
+        String name = form.get("Action", "");
+        boolean isIam = iam.names().contains(name);
+        QueryOperations.QueryOperation operation = (isIam ? iam : sts).find(name);
+        if (operation == null) {
+            GatewayApi.NOTIFICATIONS.require(apis);
+            return others.apply(call, form);
+        }
+        call.authorization().declare(operation.rights());
+        LOGGED.forEach(parameter -> call.authorization().logDetail(parameter, form.get(parameter, "")));
+        call.require(Right.Only.SIGNATURE_V4);
+        (isIam ? GatewayApi.IAM : GatewayApi.STS).require(apis);
+        IamRequest request = new IamRequest(call, form);
+        if (isIam) {
+            S3Error.NOT_IMPLEMENTED.throwIf(
+                    request.find("PermissionsBoundary") != null, "The gateway has no permissions boundaries.");
+            // As on AWS without MFA, credentials from GetSessionToken can use STS but not IAM.
+            call.require(Right.Only.PERMANENT_KEY_OR_ROLE);
+        }
+        return operation.handler().run(request);
     }
 
     /**

@@ -12,7 +12,6 @@ import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -23,24 +22,24 @@ final class GroupActions {
 
     private GroupActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
-        actions.put("CreateGroup", GroupActions::create);
-        actions.put("GetGroup", GroupActions::get);
-        actions.put("UpdateGroup", GroupActions::update);
-        actions.put("DeleteGroup", GroupActions::delete);
-        actions.put("ListGroups", GroupActions::list);
-        actions.put("AddUserToGroup", request -> change(request, Action.ADD_USER_TO_GROUP, true));
-        actions.put("RemoveUserFromGroup", request -> change(request, Action.REMOVE_USER_FROM_GROUP, false));
-        actions.put("ListGroupsForUser", GroupActions::listOfUser);
+    static void addTo(QueryOperations actions) {
+        actions.add("CreateGroup", Action.CREATE_GROUP, GroupActions::create);
+        actions.add("GetGroup", Action.GET_GROUP, GroupActions::get);
+        actions.add("UpdateGroup", Action.UPDATE_GROUP, GroupActions::update);
+        actions.add("DeleteGroup", Action.DELETE_GROUP, GroupActions::delete);
+        actions.add("ListGroups", Action.LIST_GROUPS, GroupActions::list);
+        actions.add("AddUserToGroup", Action.ADD_USER_TO_GROUP, request -> change(request, true));
+        actions.add("RemoveUserFromGroup", Action.REMOVE_USER_FROM_GROUP, request -> change(request, false));
+        actions.add("ListGroupsForUser", Action.LIST_GROUPS_FOR_USER, GroupActions::listOfUser);
     }
 
     /** Returns the group that the parameter GroupName names. */
-    static CompletableFuture<IamGroup> find(IamRequest request, Action action) {
+    static CompletableFuture<IamGroup> find(IamRequest request) {
         String account = request.account().id();
         String name = request.required("GroupName");
         return request.groups()
                 .findByKey(IamGroup.key(account, name))
-                .thenApply(found -> request.authorized(found, IamGroup::arn, action, "group/" + name, ""));
+                .thenApply(found -> request.authorized(found, IamGroup::arn, "group/" + name, ""));
     }
 
     private static void write(XmlWriter xml, IamGroup group) {
@@ -60,7 +59,7 @@ final class GroupActions {
                 request.name("GroupName", MAX_NAME),
                 request.nowMs(),
                 IdentityPolicies.NONE);
-        request.authorize(Action.CREATE_GROUP, group.arn(), "");
+        request.authorize(group.arn(), "");
         return request.groups()
                 .list(account.id(), IamGroup::id)
                 .thenCompose(groups -> {
@@ -77,7 +76,7 @@ final class GroupActions {
     }
 
     private static CompletableFuture<Response> get(IamRequest request) {
-        return find(request, Action.GET_GROUP)
+        return find(request)
                 .thenCompose(group -> members(request, group)
                         .thenApply(users -> request.answer(xml -> {
                             write(xml.start("Group"), group);
@@ -89,16 +88,16 @@ final class GroupActions {
         String newName = request.findName("NewGroupName", MAX_NAME);
         UnaryOperator<IamGroup> edit = group ->
                 group.withName(request.path("NewPath", group.path()), newName == null ? group.name() : newName);
-        return find(request, Action.UPDATE_GROUP)
+        return find(request)
                 .thenCompose(group -> {
-                    request.authorize(Action.UPDATE_GROUP, edit.apply(group).arn(), "");
+                    request.authorize(edit.apply(group).arn(), "");
                     return request.groups().update(group.id(), edit);
                 })
                 .thenApply(x -> request.done());
     }
 
     private static CompletableFuture<Response> delete(IamRequest request) {
-        return find(request, Action.DELETE_GROUP)
+        return find(request)
                 .thenCompose(group -> members(request, group).thenCompose(users -> {
                     if (!users.isEmpty() || !group.policies().none()) {
                         throw S3Error.DELETE_CONFLICT.exception("The group still has users or policies.");
@@ -115,16 +114,16 @@ final class GroupActions {
     private static CompletableFuture<Response> list(IamRequest request) {
         String account = request.account().id();
         String prefix = request.get("PathPrefix", "/");
-        request.authorize(Action.LIST_GROUPS, Arn.ofIam(account, "group" + prefix), "");
+        request.authorize(Arn.ofIam(account, "group" + prefix), "");
         return request.groups()
                 .list(account, group -> group.withPolicies(IdentityPolicies.NONE))
                 .thenApply(all ->
                         page(request, all.stream().filter(group -> group.path().startsWith(prefix))));
     }
 
-    private static CompletableFuture<Response> change(IamRequest request, Action action, boolean member) {
+    private static CompletableFuture<Response> change(IamRequest request, boolean member) {
         String name = request.required("UserName");
-        return find(request, action)
+        return find(request)
                 .thenCompose(group -> request.users()
                         .findMember(group.account(), name)
                         .thenCompose(user -> {
@@ -138,7 +137,7 @@ final class GroupActions {
 
     private static CompletableFuture<Response> listOfUser(IamRequest request) {
         request.required("UserName");
-        return UserActions.find(request, Action.LIST_GROUPS_FOR_USER)
+        return UserActions.find(request)
                 .thenCompose(user -> request.groups().findAll(IamGroup.of(user)))
                 .thenApply(all -> page(request, all.stream().sorted(Comparator.comparing(IamGroup::key))));
     }

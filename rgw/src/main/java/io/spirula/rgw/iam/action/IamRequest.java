@@ -16,12 +16,14 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -51,15 +53,15 @@ record IamRequest(RequestContext call, QueryParameters form) {
     }
 
     IamEntityRegistry<IamGroup> groups() {
-        return IamEntityRegistry.groups(gateway()).paced(call.pace());
+        return IamEntityRegistry.groups(gateway()).in(call.settings());
     }
 
     IamEntityRegistry<Role> roles() {
-        return IamEntityRegistry.roles(gateway()).paced(call.pace());
+        return IamEntityRegistry.roles(gateway()).in(call.settings());
     }
 
     IamEntityRegistry<CustomerPolicy> policies() {
-        return IamEntityRegistry.policies(gateway()).paced(call.pace());
+        return IamEntityRegistry.policies(gateway()).in(call.settings());
     }
 
     ManagedPolicyLookup managedPolicies() {
@@ -67,7 +69,7 @@ record IamRequest(RequestContext call, QueryParameters form) {
     }
 
     IamEntityRegistry<OidcProvider> providers() {
-        return IamEntityRegistry.providers(gateway()).paced(call.pace());
+        return IamEntityRegistry.providers(gateway()).in(call.settings());
     }
 
     Caller caller() {
@@ -206,24 +208,29 @@ record IamRequest(RequestContext call, QueryParameters form) {
     }
 
     /**
-     * Checks that a policy allows the sender an action, or that it is an administrator outside of IAM accounts.
+     * Asks for the operation's declared action on a resource.
      *
-     * @param capability the type of entities that the administrator needs a capability for; empty if none suffices
+     * @param capability the type of entities that an administrator needs a capability for; empty if none suffices
      */
-    void authorize(Action action, Arn resource, String capability) {
-        String name = action.toString();
-        boolean changes = !name.contains(":Get") && !name.contains(":List");
-        if (!caller().isAdministratorOf(capability, changes)) {
-            call.access().require(call, action, resource);
-        }
+    void authorize(Arn resource, String capability) {
+        call.require(new Right.OnEntity(action(), resource, capability));
+    }
+
+    /** Returns the main action that the request's operation has declared. */
+    Action action() {
+        return Objects.requireNonNull(call.authorization().declared().action());
+    }
+
+    void logIssuedKey(String accessKey) {
+        call.authorization().logDetail("issued_access_key_id", accessKey);
     }
 
     /**
-     * Authorizes an action on an IAM entity and returns the entity. Fails with NoSuchEntity only after authorization,
-     * so that an unauthorized caller does not learn whether it exists.
+     * Authorizes the declared action on an IAM entity and returns the entity. Fails with NoSuchEntity only after
+     * authorization, so that an unauthorized caller does not learn whether it exists.
      */
-    <T> T authorized(@Nullable T entity, Function<T, Arn> arn, Action action, String otherwise, String capability) {
-        authorize(action, entity == null ? Arn.ofIam(owner(), otherwise) : arn.apply(entity), capability);
+    <T> T authorized(@Nullable T entity, Function<T, Arn> arn, String otherwise, String capability) {
+        authorize(entity == null ? Arn.ofIam(owner(), otherwise) : arn.apply(entity), capability);
         return S3Error.NO_SUCH_ENTITY.throwIfNull(entity, "There is no %s.", otherwise);
     }
 

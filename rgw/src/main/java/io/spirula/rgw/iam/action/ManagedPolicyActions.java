@@ -31,37 +31,39 @@ final class ManagedPolicyActions {
 
     private ManagedPolicyActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
-        actions.put("CreatePolicy", ManagedPolicyActions::create);
-        actions.put("GetPolicy", ManagedPolicyActions::get);
-        actions.put("ListPolicies", ManagedPolicyActions::list);
-        actions.put("DeletePolicy", ManagedPolicyActions::delete);
-        actions.put("CreatePolicyVersion", ManagedPolicyActions::createVersion);
-        actions.put("GetPolicyVersion", ManagedPolicyActions::getVersion);
-        actions.put("ListPolicyVersions", ManagedPolicyActions::listVersions);
-        actions.put(
+    static void addTo(QueryOperations actions) {
+        actions.add("CreatePolicy", Action.CREATE_POLICY, ManagedPolicyActions::create);
+        actions.add("GetPolicy", Action.GET_POLICY, ManagedPolicyActions::get);
+        actions.add("ListPolicies", Action.LIST_POLICIES, ManagedPolicyActions::list);
+        actions.add("DeletePolicy", Action.DELETE_POLICY, ManagedPolicyActions::delete);
+        actions.add("CreatePolicyVersion", Action.CREATE_POLICY_VERSION, ManagedPolicyActions::createVersion);
+        actions.add("GetPolicyVersion", Action.GET_POLICY_VERSION, ManagedPolicyActions::getVersion);
+        actions.add("ListPolicyVersions", Action.LIST_POLICY_VERSIONS, ManagedPolicyActions::listVersions);
+        actions.add(
                 "DeletePolicyVersion",
-                request -> change(request, Action.DELETE_POLICY_VERSION, CustomerPolicy::withoutVersion));
-        actions.put(
+                Action.DELETE_POLICY_VERSION,
+                request -> change(request, CustomerPolicy::withoutVersion));
+        actions.add(
                 "SetDefaultPolicyVersion",
-                request -> change(request, Action.SET_DEFAULT_POLICY_VERSION, CustomerPolicy::withDefault));
-        actions.put("ListEntitiesForPolicy", ManagedPolicyActions::listEntities);
+                Action.SET_DEFAULT_POLICY_VERSION,
+                request -> change(request, CustomerPolicy::withDefault));
+        actions.add("ListEntitiesForPolicy", Action.LIST_ENTITIES_FOR_POLICY, ManagedPolicyActions::listEntities);
     }
 
     /** Returns the policy that the parameter PolicyArn names. */
-    private static CompletableFuture<CustomerPolicy> find(IamRequest request, Action action) {
+    private static CompletableFuture<CustomerPolicy> find(IamRequest request) {
         Arn arn = IamRequest.policyArn(request.required("PolicyArn"));
-        request.authorize(action, arn, CAPABILITY);
+        request.authorize(arn, CAPABILITY);
         return request.managedPolicies()
                 .find(request.owner(), arn.toString())
                 .thenApply(
                         found -> S3Error.NO_SUCH_ENTITY.throwIfNull(found, "There is no policy %s.", arn.toString()));
     }
 
-    private static CompletableFuture<CustomerPolicy> findOwn(IamRequest request, Action action) {
+    private static CompletableFuture<CustomerPolicy> findOwn(IamRequest request) {
         S3Error.ACCESS_DENIED.throwIf(
                 ManagedPolicy.find(request.required("PolicyArn")).isPresent(), "A built-in policy cannot be changed.");
-        return find(request, action);
+        return find(request);
     }
 
     private static String document(IamRequest request) {
@@ -115,7 +117,7 @@ final class ManagedPolicyActions {
                 "",
                 0,
                 List.of());
-        request.authorize(Action.CREATE_POLICY, empty.arn(), CAPABILITY);
+        request.authorize(empty.arn(), CAPABILITY);
         S3Error.NOT_IMPLEMENTED.throwUnless(request.list("Tags", ".Key").isEmpty(), "Policies cannot have tags.");
         CustomerPolicy policy = empty.withVersion(document(request), empty.createdMs(), true);
         return request.policies()
@@ -128,7 +130,7 @@ final class ManagedPolicyActions {
     }
 
     private static CompletableFuture<Response> get(IamRequest request) {
-        return find(request, Action.GET_POLICY)
+        return find(request)
                 .thenCompose(policy ->
                         attachments(request).thenApply(counts -> request.answer("Policy", policy, writer(counts))));
     }
@@ -141,7 +143,7 @@ final class ManagedPolicyActions {
 
     private static CompletableFuture<Response> list(IamRequest request) {
         String prefix = request.get("PathPrefix", "/");
-        request.authorize(Action.LIST_POLICIES, Arn.ofIam(request.owner(), "policy" + prefix), CAPABILITY);
+        request.authorize(Arn.ofIam(request.owner(), "policy" + prefix), CAPABILITY);
         String scope = request.choice("Scope", "All", "AWS", "Local");
         boolean onlyAttached = request.flag("OnlyAttached");
         boolean none = asksForBoundaries(request);
@@ -162,7 +164,7 @@ final class ManagedPolicyActions {
     }
 
     private static CompletableFuture<Response> delete(IamRequest request) {
-        return findOwn(request, Action.DELETE_POLICY)
+        return findOwn(request)
                 .thenCompose(policy -> attachments(request).thenCompose(counts -> {
                     S3Error.DELETE_CONFLICT.throwIf(counts.applyAsInt(policy) > 0, "The policy is still attached.");
                     S3Error.DELETE_CONFLICT.throwIf(
@@ -174,7 +176,7 @@ final class ManagedPolicyActions {
 
     private static CompletableFuture<Response> createVersion(IamRequest request) {
         boolean asDefault = request.flag("SetAsDefault");
-        return findOwn(request, Action.CREATE_POLICY_VERSION)
+        return findOwn(request)
                 .thenCompose(policy -> {
                     String document = document(request);
                     return request.policies()
@@ -185,7 +187,7 @@ final class ManagedPolicyActions {
     }
 
     private static CompletableFuture<Response> getVersion(IamRequest request) {
-        return find(request, Action.GET_POLICY_VERSION)
+        return find(request)
                 .thenApply(policy -> request.answer(
                         "PolicyVersion",
                         policy.version(request.required("VersionId")),
@@ -195,7 +197,7 @@ final class ManagedPolicyActions {
     }
 
     private static CompletableFuture<Response> listVersions(IamRequest request) {
-        return find(request, Action.LIST_POLICY_VERSIONS)
+        return find(request)
                 .thenApply(policy -> request.answerPage(
                         "Versions",
                         policy.versions(),
@@ -205,8 +207,8 @@ final class ManagedPolicyActions {
 
     /** Applies an edit that takes the parameter VersionId. */
     private static CompletableFuture<Response> change(
-            IamRequest request, Action action, BiFunction<CustomerPolicy, String, CustomerPolicy> edit) {
-        return findOwn(request, action)
+            IamRequest request, BiFunction<CustomerPolicy, String, CustomerPolicy> edit) {
+        return findOwn(request)
                 .thenCompose(policy -> request.policies()
                         .update(policy.id(), before -> edit.apply(before, request.required("VersionId"))))
                 .thenApply(unused -> request.done());
@@ -220,7 +222,7 @@ final class ManagedPolicyActions {
         boolean none = asksForBoundaries(request);
         int max = request.pageSize();
         TreeMap<String, PolicyHolder> page = new TreeMap<>(); // One more than a page tells that it is truncated.
-        return find(request, Action.LIST_ENTITIES_FOR_POLICY)
+        return find(request)
                 .thenCompose(policy -> PolicyHolder.each(request, holder -> {
                     if (!none
                             && wanted.contains(holder.kind())

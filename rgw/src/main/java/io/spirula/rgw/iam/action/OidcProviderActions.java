@@ -9,7 +9,6 @@ import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -20,31 +19,32 @@ final class OidcProviderActions {
 
     private OidcProviderActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
-        actions.put("CreateOpenIDConnectProvider", OidcProviderActions::create);
-        actions.put("GetOpenIDConnectProvider", OidcProviderActions::get);
-        actions.put("ListOpenIDConnectProviders", OidcProviderActions::list);
-        actions.put(
+    static void addTo(QueryOperations actions) {
+        actions.add("CreateOpenIDConnectProvider", Action.CREATE_OIDC_PROVIDER, OidcProviderActions::create);
+        actions.add("GetOpenIDConnectProvider", Action.GET_OIDC_PROVIDER, OidcProviderActions::get);
+        actions.add("ListOpenIDConnectProviders", Action.LIST_OIDC_PROVIDERS, OidcProviderActions::list);
+        actions.add(
                 "DeleteOpenIDConnectProvider",
-                request -> find(request, Action.DELETE_OIDC_PROVIDER)
+                Action.DELETE_OIDC_PROVIDER,
+                request -> find(request)
                         .thenCompose(provider -> request.providers().remove(provider))
                         .thenApply(x -> request.done()));
-        actions.put("AddClientIDToOpenIDConnectProvider", request -> {
+        actions.add("AddClientIDToOpenIDConnectProvider", Action.ADD_CLIENT_ID_TO_OIDC_PROVIDER, request -> {
             String id = request.required("ClientID");
-            return update(request, Action.ADD_CLIENT_ID_TO_OIDC_PROVIDER, provider -> provider.withClient(id));
+            return update(request, provider -> provider.withClient(id));
         });
-        actions.put("RemoveClientIDFromOpenIDConnectProvider", request -> {
+        actions.add("RemoveClientIDFromOpenIDConnectProvider", Action.REMOVE_CLIENT_ID_FROM_OIDC_PROVIDER, request -> {
             String id = request.required("ClientID");
-            return update(request, Action.REMOVE_CLIENT_ID_FROM_OIDC_PROVIDER, provider -> provider.withoutClient(id));
+            return update(request, provider -> provider.withoutClient(id));
         });
-        actions.put("UpdateOpenIDConnectProviderThumbprint", request -> {
+        actions.add("UpdateOpenIDConnectProviderThumbprint", Action.UPDATE_OIDC_PROVIDER_THUMBPRINT, request -> {
             List<String> all = request.list("ThumbprintList", "");
-            return update(request, Action.UPDATE_OIDC_PROVIDER_THUMBPRINT, provider -> provider.withThumbprints(all));
+            return update(request, provider -> provider.withThumbprints(all));
         });
     }
 
     /** Returns the provider that the parameter OpenIDConnectProviderArn names. */
-    private static CompletableFuture<OidcProvider> find(IamRequest request, Action action) {
+    private static CompletableFuture<OidcProvider> find(IamRequest request) {
         Arn arn = Arn.parse(request.required("OpenIDConnectProviderArn"));
         if (arn == null || !arn.resource().startsWith("oidc-provider/")) {
             throw IamRequest.invalid("OpenIDConnectProviderArn is not the ARN of a provider");
@@ -52,12 +52,11 @@ final class OidcProviderActions {
         String url = arn.resource().substring("oidc-provider/".length());
         return request.providers()
                 .findByKey(OidcProvider.key(request.owner(), url))
-                .thenApply(found -> request.authorized(found, OidcProvider::arn, action, arn.resource(), CAPABILITY));
+                .thenApply(found -> request.authorized(found, OidcProvider::arn, arn.resource(), CAPABILITY));
     }
 
-    private static CompletableFuture<Response> update(
-            IamRequest request, Action action, UnaryOperator<OidcProvider> edit) {
-        return find(request, action)
+    private static CompletableFuture<Response> update(IamRequest request, UnaryOperator<OidcProvider> edit) {
+        return find(request)
                 .thenCompose(provider -> request.providers().update(provider.id(), edit))
                 .thenApply(x -> request.done());
     }
@@ -70,7 +69,7 @@ final class OidcProviderActions {
                 request.nowMs(),
                 request.list("ClientIDList", ""),
                 request.list("ThumbprintList", ""));
-        request.authorize(Action.CREATE_OIDC_PROVIDER, provider.arn(), CAPABILITY);
+        request.authorize(provider.arn(), CAPABILITY);
         S3Error.NOT_IMPLEMENTED.throwUnless(request.list("Tags", ".Key").isEmpty(), "Providers cannot have tags.");
         // A provider's name is the prefix of its condition keys, so it must not be one of the gateway's prefixes.
         if (!OidcIssuer.isUrl(provider.issuer()) || provider.name().matches("(?i)aws|iam|jwt|s3|sts")) {
@@ -87,7 +86,7 @@ final class OidcProviderActions {
     }
 
     private static CompletableFuture<Response> get(IamRequest request) {
-        return find(request, Action.GET_OIDC_PROVIDER)
+        return find(request)
                 .thenApply(provider -> request.answer(xml -> {
                     xml.text("Url", provider.url()).text("CreateDate", Instant.ofEpochMilli(provider.createdMs()));
                     xml.list("ClientIDList", "member", provider.clientIds(), id -> xml.value(Bytes.of(id)));
@@ -96,7 +95,7 @@ final class OidcProviderActions {
     }
 
     private static CompletableFuture<Response> list(IamRequest request) {
-        request.authorize(Action.LIST_OIDC_PROVIDERS, Arn.ofIam(request.owner(), "oidc-provider/*"), CAPABILITY);
+        request.authorize(Arn.ofIam(request.owner(), "oidc-provider/*"), CAPABILITY);
         return request.providers()
                 .list(request.owner())
                 .thenApply(

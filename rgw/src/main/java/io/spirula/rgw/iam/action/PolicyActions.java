@@ -11,14 +11,13 @@ import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.PolicyDocument;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The operations on the policies of users, groups and roles. They are the same for all three. */
-record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFuture<EditablePolicies>> finder) {
+record PolicyActions(String kind, Function<IamRequest, CompletableFuture<EditablePolicies>> finder) {
     private static final int MAX_NAME = 128;
 
     /** The policies of one user, group or role, and a function that updates them. */
@@ -32,32 +31,32 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
         CompletableFuture<?> apply(UnaryOperator<IdentityPolicies> edit);
     }
 
-    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
+    static void addTo(QueryOperations actions) {
         new PolicyActions("User", PolicyActions::user).add(actions);
         new PolicyActions("Group", PolicyActions::group).add(actions);
         new PolicyActions("Role", PolicyActions::role).add(actions);
     }
 
-    private void add(Map<String, AwsQueryProtocol.ActionHandler> actions) {
-        actions.put("Put" + kind + "Policy", this::put);
-        actions.put("Get" + kind + "Policy", this::get);
-        actions.put("List" + kind + "Policies", this::list);
-        actions.put("Delete" + kind + "Policy", this::delete);
-        actions.put("Attach" + kind + "Policy", this::attach);
-        actions.put("Detach" + kind + "Policy", this::detach);
-        actions.put("ListAttached" + kind + "Policies", this::listAttached);
+    private void add(QueryOperations actions) {
+        add(actions, "Put" + kind + "Policy", this::put);
+        add(actions, "Get" + kind + "Policy", this::get);
+        add(actions, "List" + kind + "Policies", this::list);
+        add(actions, "Delete" + kind + "Policy", this::delete);
+        add(actions, "Attach" + kind + "Policy", this::attach);
+        add(actions, "Detach" + kind + "Policy", this::detach);
+        add(actions, "ListAttached" + kind + "Policies", this::listAttached);
     }
 
-    private CompletableFuture<EditablePolicies> find(IamRequest request) {
-        return finder.apply(request, Action.named("iam:" + request.required("Action")));
+    private static void add(QueryOperations actions, String name, QueryOperations.ActionHandler handler) {
+        actions.add(name, Action.named("iam:" + name), handler);
     }
 
     /** Finds a user by its name in the sender's account, or by its ID if the sender belongs to none. */
-    private static CompletableFuture<EditablePolicies> user(IamRequest request, Action action) {
+    private static CompletableFuture<EditablePolicies> user(IamRequest request) {
         String name = request.required("UserName");
         CompletableFuture<User> found = request.caller().identity().account() == null
-                ? request.users().find(name).thenApply(user -> UserActions.authorized(request, user, action))
-                : UserActions.find(request, action);
+                ? request.users().find(name).thenApply(user -> UserActions.authorized(request, user))
+                : UserActions.find(request);
         return found.thenApply(user -> new EditablePolicies(
                 IdentityPolicies.of(user),
                 UserActions.arn(user).account(),
@@ -69,8 +68,8 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
                                         edit.apply(IdentityPolicies.of(before)).storedIn(before))));
     }
 
-    private static CompletableFuture<EditablePolicies> group(IamRequest request, Action action) {
-        return GroupActions.find(request, action)
+    private static CompletableFuture<EditablePolicies> group(IamRequest request) {
+        return GroupActions.find(request)
                 .thenApply(group -> new EditablePolicies(
                         group.policies(),
                         group.account(),
@@ -79,8 +78,8 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
                                 .update(group.id(), before -> before.withPolicies(edit.apply(before.policies())))));
     }
 
-    private static CompletableFuture<EditablePolicies> role(IamRequest request, Action action) {
-        return RoleActions.find(request, action)
+    private static CompletableFuture<EditablePolicies> role(IamRequest request) {
+        return RoleActions.find(request)
                 .thenApply(role -> new EditablePolicies(
                         role.policies(),
                         role.owner(),
@@ -96,7 +95,7 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
     private CompletableFuture<Response> put(IamRequest request) {
         String name = request.name("PolicyName", MAX_NAME);
         String document = request.required("PolicyDocument");
-        return find(request)
+        return finder.apply(request)
                 .thenCompose(holder -> {
                     if (kind.equals("Role")) {
                         PolicyDocument.ofRolePermissions(document, holder.tenant)
@@ -112,7 +111,7 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
 
     private CompletableFuture<Response> get(IamRequest request) {
         String name = request.required("PolicyName");
-        return find(request).thenApply(holder -> {
+        return finder.apply(request).thenApply(holder -> {
             String document = holder.policies.inline().get(name);
             if (document == null) {
                 throw missing(name);
@@ -124,7 +123,7 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
     }
 
     private CompletableFuture<Response> list(IamRequest request) {
-        return find(request).thenApply(holder -> {
+        return finder.apply(request).thenApply(holder -> {
             List<String> names = List.copyOf(holder.policies.inline().keySet());
             return request.answerPage("PolicyNames", names, name -> name, (xml, name) -> xml.value(Bytes.of(name)));
         });
@@ -142,7 +141,7 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
 
     private CompletableFuture<Response> attach(IamRequest request) {
         String arn = IamRequest.policyArn(request.required("PolicyArn")).toString();
-        return find(request)
+        return finder.apply(request)
                 .thenCompose(holder -> request.managedPolicies()
                         .find(holder.owner, arn)
                         .thenCompose(policy -> {
@@ -166,11 +165,13 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
     }
 
     private CompletableFuture<Response> change(IamRequest request, UnaryOperator<IdentityPolicies> edit) {
-        return find(request).thenCompose(holder -> holder.update.apply(edit)).thenApply(x -> request.done());
+        return finder.apply(request)
+                .thenCompose(holder -> holder.update.apply(edit))
+                .thenApply(x -> request.done());
     }
 
     private CompletableFuture<Response> listAttached(IamRequest request) {
-        return find(request).thenApply(holder -> {
+        return finder.apply(request).thenApply(holder -> {
             List<String> arns = List.copyOf(holder.policies.attached());
             return request.answerPage(
                     "AttachedPolicies",

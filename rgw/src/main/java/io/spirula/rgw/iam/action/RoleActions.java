@@ -7,6 +7,8 @@ import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.DeclaredRights;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
@@ -35,35 +37,34 @@ final class RoleActions {
 
     private RoleActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
-        actions.put("CreateRole", RoleActions::create);
-        actions.put(
+    static void addTo(QueryOperations actions) {
+        actions.add("CreateRole", DeclaredRights.afterLookup(Action.CREATE_ROLE, Action.TAG_ROLE), RoleActions::create);
+        actions.add(
                 "GetRole",
-                request -> find(request, Action.GET_ROLE)
-                        .thenApply(role -> request.answer("Role", role, RoleActions::write)));
-        actions.put(
+                Action.GET_ROLE,
+                request -> find(request).thenApply(role -> request.answer("Role", role, RoleActions::write)));
+        actions.add(
                 "UpdateRole",
-                request -> update(request, Action.UPDATE_ROLE, RoleActions::described)
+                Action.UPDATE_ROLE,
+                request -> update(request, RoleActions::described)
                         .thenApply(x -> request.answer(xml -> {}))); // The only change whose response has a result.
-        actions.put(
+        actions.add(
                 "UpdateAssumeRolePolicy",
-                request -> update(
-                        request,
-                        Action.MODIFY_ROLE_TRUST_POLICY,
-                        (form, role) -> role.withTrustPolicy(trustPolicy(form, "PolicyDocument"))));
-        actions.put("DeleteRole", RoleActions::delete);
-        actions.put("ListRoles", RoleActions::list);
-        actions.put("TagRole", request -> update(request, Action.TAG_ROLE, RoleActions::tagged));
-        actions.put("UntagRole", request -> update(request, Action.UNTAG_ROLE, RoleActions::untagged));
-        actions.put("ListRoleTags", RoleActions::listTags);
+                Action.MODIFY_ROLE_TRUST_POLICY,
+                request -> update(request, (form, role) -> role.withTrustPolicy(trustPolicy(form, "PolicyDocument"))));
+        actions.add("DeleteRole", Action.DELETE_ROLE, RoleActions::delete);
+        actions.add("ListRoles", Action.LIST_ROLES, RoleActions::list);
+        actions.add("TagRole", Action.TAG_ROLE, request -> update(request, RoleActions::tagged));
+        actions.add("UntagRole", Action.UNTAG_ROLE, request -> update(request, RoleActions::untagged));
+        actions.add("ListRoleTags", Action.LIST_ROLE_TAGS, RoleActions::listTags);
     }
 
     /** Returns the role that the parameter RoleName names. */
-    static CompletableFuture<Role> find(IamRequest request, Action action) {
+    static CompletableFuture<Role> find(IamRequest request) {
         String name = request.required("RoleName");
         return request.roles()
                 .findByKey(Role.key(request.owner(), name))
-                .thenApply(found -> request.authorized(found, Role::arn, action, "role/" + name, CAPABILITY));
+                .thenApply(found -> request.authorized(found, Role::arn, "role/" + name, CAPABILITY));
     }
 
     private static void write(XmlWriter xml, Role role) {
@@ -115,9 +116,9 @@ final class RoleActions {
                 duration(request, MIN_SESSION_SECONDS),
                 IdentityPolicies.NONE,
                 request.tags(MAX_TAGS));
-        request.authorize(Action.CREATE_ROLE, role.arn(), CAPABILITY);
+        request.authorize(role.arn(), CAPABILITY);
         if (!role.tags().isEmpty()) {
-            request.call().access().requireNotDenied(request.call(), Action.TAG_ROLE, role.arn());
+            request.call().require(new Right.NotDeniedOnNew(Action.TAG_ROLE, role.arn()));
         }
         trustPolicy(request, "AssumeRolePolicyDocument");
         return request.roles()
@@ -134,9 +135,8 @@ final class RoleActions {
                 .thenApply(created -> request.answer("Role", created, RoleActions::write));
     }
 
-    private static CompletableFuture<Response> update(
-            IamRequest request, Action action, BiFunction<IamRequest, Role, Role> edit) {
-        return find(request, action)
+    private static CompletableFuture<Response> update(IamRequest request, BiFunction<IamRequest, Role, Role> edit) {
+        return find(request)
                 .thenCompose(role -> request.roles().update(role.id(), before -> edit.apply(request, before)))
                 .thenApply(x -> request.done());
     }
@@ -160,7 +160,7 @@ final class RoleActions {
     }
 
     private static CompletableFuture<Response> delete(IamRequest request) {
-        return find(request, Action.DELETE_ROLE)
+        return find(request)
                 .thenCompose(role -> {
                     S3Error.DELETE_CONFLICT.throwUnless(role.policies().none(), "The role still has policies.");
                     return request.roles().remove(role);
@@ -170,7 +170,7 @@ final class RoleActions {
 
     private static CompletableFuture<Response> list(IamRequest request) {
         String prefix = request.get("PathPrefix", "/");
-        request.authorize(Action.LIST_ROLES, Arn.ofIam(request.owner(), "role" + prefix), CAPABILITY);
+        request.authorize(Arn.ofIam(request.owner(), "role" + prefix), CAPABILITY);
         String after = request.get("Marker", "");
         List<Role> roles = new ArrayList<>(); // One more than a page tells that it is truncated.
         return request.roles()
@@ -185,7 +185,7 @@ final class RoleActions {
     }
 
     private static CompletableFuture<Response> listTags(IamRequest request) {
-        return find(request, Action.LIST_ROLE_TAGS)
+        return find(request)
                 .thenApply(role ->
                         request.answerPage("Tags", role.tags().entrySet(), Map.Entry::getKey, RoleActions::tag));
     }

@@ -9,22 +9,21 @@ import io.spirula.rgw.iam.SessionTokens;
 import io.spirula.rgw.iam.StsSession;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.ConditionContextBuilder;
+import io.spirula.rgw.operation.DeclaredRights;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
-import io.spirula.rgw.policy.IdentityWithPolicies;
-import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -42,17 +41,22 @@ final class StsActions {
     static final int MAX_SECONDS_WITHOUT_ROLE = 43_200;
     private static final int MAX_POLICY = 2048;
     static final int MAX_TAGS = 50;
+    private static final Right CALLER_IDENTITY = new Right.OfEveryUser("sts:GetCallerIdentity");
 
     private StsActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
-        actions.put("AssumeRole", StsActions::assumeRole);
-        actions.put("GetSessionToken", StsActions::sessionToken);
-        actions.put("GetCallerIdentity", StsActions::callerIdentity);
+    static void addTo(QueryOperations actions) {
+        actions.add(
+                "AssumeRole",
+                DeclaredRights.afterLookup(Action.ASSUME_ROLE, Action.TAG_SESSION, Action.GET_SESSION_TOKEN),
+                StsActions::assumeRole);
+        actions.add("GetSessionToken", Action.GET_SESSION_TOKEN, StsActions::sessionToken);
+        actions.add("GetCallerIdentity", DeclaredRights.of(CALLER_IDENTITY), StsActions::callerIdentity);
     }
 
     private static User user(IamRequest request) {
-        return S3Error.ACCESS_DENIED.throwIfNull(request.caller().user(), "The request must be signed by a user.");
+        request.call().require(Right.Only.SIGNED_BY_USER);
+        return Objects.requireNonNull(request.caller().user());
     }
 
     /**
@@ -77,21 +81,15 @@ final class StsActions {
         String name = arn.resource().substring(arn.resource().lastIndexOf('/') + 1);
         return request.roles().findByKey(Role.key(arn.account(), name)).thenApply(role -> {
             if (role == null || !role.arn().equals(arn)) {
-                throw notTrusted(request, arn).because(() -> "There is no role " + arn + ".");
+                throw Authorizer.notTrusted(request.call(), arn).because(() -> "There is no role " + arn + ".");
             }
             return role;
         });
     }
 
-    static S3Exception notTrusted(IamRequest request, Arn role) {
-        return S3Error.ACCESS_DENIED.exception(
-                "The sender is not authorized to perform sts:" + request.required("Action") + " on " + role);
-    }
-
     private static CompletableFuture<Response> assumeRole(IamRequest request) {
         User user = user(request);
-        S3Error.ACCESS_DENIED.throwIf(
-                request.caller().isSessionWithoutRole(), "A session without a role cannot start another session.");
+        request.call().require(Right.Only.ABLE_TO_CHAIN_SESSIONS);
         SortedMap<String, String> tags = request.tags(MAX_TAGS);
         S3Error.NOT_IMPLEMENTED.throwUnless(
                 request.list("TransitiveTagKeys", "").isEmpty(), "Sessions cannot pass their tags on.");
@@ -104,7 +102,7 @@ final class StsActions {
         return role(request, arn).thenCompose(role -> {
             ConditionContext context =
                     ConditionContextBuilder.of(request.call()).add("sts:ExternalId", request.find("ExternalId"));
-            requireTrust(request, request.caller().requester(), role, tags, context);
+            requireTrust(request, null, role, tags, context);
             int seconds = seconds(request, role.maxSessionSeconds());
             return assumed(request, role, session, tags)
                     .thenCompose(assumed -> answer(
@@ -116,8 +114,8 @@ final class StsActions {
 
     /** Starts a session with the sender's own rights, as MinIO's AssumeRole does. */
     private static CompletableFuture<Response> assumeOwnRights(IamRequest request, User user) {
-        requireOwnSession(request, user, Action.ASSUME_ROLE);
-        requireOwnSession(request, user, Action.GET_SESSION_TOKEN);
+        request.call().require(new Right.OwnSession(Action.ASSUME_ROLE, UserActions.arn(user)));
+        request.call().require(new Right.OwnSession(Action.GET_SESSION_TOKEN, UserActions.arn(user)));
         int seconds = seconds(request, MAX_SECONDS_WITHOUT_ROLE);
         User.AccessKey parent = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(
                 user.key(String.valueOf(request.call().sender().accessKey())));
@@ -128,10 +126,10 @@ final class StsActions {
                         xml -> write(xml, UserActions.arn(user).toString(), assumed, user.id())));
     }
 
-    /** Fails unless a role's trust policy allows a requester the request's action, with these session tags. */
+    /** Fails unless a role's trust policy admits a web identity, or else the caller, with these session tags. */
     static void requireTrust(
             IamRequest request,
-            IdentityWithPolicies requester,
+            @Nullable Identity webIdentity,
             Role role,
             SortedMap<String, String> tags,
             ConditionContext context) {
@@ -140,11 +138,9 @@ final class StsActions {
         role.tags()
                 .forEach((key, value) ->
                         context.add("aws:ResourceTag/" + key, value).add("iam:ResourceTag/" + key, value));
-        PolicyDocument trust = PolicyDocument.ofRole(role.trustPolicy());
-        Action assume = Action.named("sts:" + request.required("Action"));
-        List<Action> needed = tags.isEmpty() ? List.of(assume) : List.of(assume, Action.TAG_SESSION);
-        if (!needed.stream().allMatch(action -> requester.isTrusted(trust, action, role.arn(), context))) {
-            throw notTrusted(request, role.arn());
+        request.call().require(new Right.TrustedBy(request.action(), role, webIdentity, context));
+        if (!tags.isEmpty()) {
+            request.call().require(new Right.TrustedBy(Action.TAG_SESSION, role, webIdentity, context));
         }
     }
 
@@ -184,22 +180,9 @@ final class StsActions {
 
     private static CompletableFuture<Response> sessionToken(IamRequest request) {
         User user = user(request);
-        requireOwnSession(request, user, Action.GET_SESSION_TOKEN);
+        request.call().require(new Right.OwnSession(Action.GET_SESSION_TOKEN, UserActions.arn(user)));
         return answer(
                 request, session(request, user, seconds(request, MAX_TOKEN_SECONDS), null, null, null), xml -> {});
-    }
-
-    /** Checks that the sender may start a session with its own rights. */
-    private static void requireOwnSession(IamRequest request, User user, Action action) {
-        if (request.caller().temporary()) {
-            throw S3Error.ACCESS_DENIED.exception(
-                    "Cannot call " + request.required("Action") + " with session credentials");
-        }
-        // As on Amazon's STS, no policy needs to allow it: the session has no more rights than its user.
-        ConditionContext context = ConditionContextBuilder.of(request.call());
-        if (request.caller().requester().decide(action, UserActions.arn(user), context) == PolicyDecision.DENY) {
-            throw Authorizer.denied(request.call(), action, UserActions.arn(user));
-        }
     }
 
     static int seconds(IamRequest request, int max) {
@@ -228,9 +211,11 @@ final class StsActions {
     }
 
     static CompletableFuture<Response> answer(IamRequest request, StsSession session, Consumer<XmlWriter> more) {
-        return new SessionTokens(request.gateway())
-                .seal(session)
+        return request.call()
+                .confirmRights()
+                .thenCompose(unused -> new SessionTokens(request.gateway()).seal(session))
                 .thenApply(token -> request.answer(xml -> {
+                    request.logIssuedKey(session.accessKey());
                     xml.start("Credentials")
                             .text("AccessKeyId", session.accessKey())
                             .text("SecretAccessKey", session.secretKey())
@@ -256,6 +241,7 @@ final class StsActions {
     }
 
     private static CompletableFuture<Response> callerIdentity(IamRequest request) {
+        request.call().require(CALLER_IDENTITY);
         User user = user(request);
         Caller caller = request.caller();
         String arn = caller.identity() instanceof Identity.RoleSession role

@@ -11,7 +11,6 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +21,20 @@ final class UserActions {
 
     private UserActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
-        actions.put("CreateUser", UserActions::create);
-        actions.put(
+    static void addTo(QueryOperations actions) {
+        actions.add("CreateUser", Action.CREATE_USER, UserActions::create);
+        actions.add(
                 "GetUser",
-                request -> find(request, Action.GET_USER)
-                        .thenApply(user -> request.answer("User", user, UserActions::write)));
-        actions.put("UpdateUser", UserActions::update);
-        actions.put("DeleteUser", UserActions::delete);
-        actions.put("ListUsers", UserActions::list);
-        actions.put("GetAccountSummary", UserActions::summary);
+                Action.GET_USER,
+                request -> find(request).thenApply(user -> request.answer("User", user, UserActions::write)));
+        actions.add("UpdateUser", Action.UPDATE_USER, UserActions::update);
+        actions.add("DeleteUser", Action.DELETE_USER, UserActions::delete);
+        actions.add("ListUsers", Action.LIST_USERS, UserActions::list);
+        actions.add("GetAccountSummary", Action.GET_ACCOUNT_SUMMARY, UserActions::summary);
     }
 
     /** Returns the user of the sender's account that the parameter UserName names, or else the sender. */
-    static CompletableFuture<User> find(IamRequest request, Action action) {
+    static CompletableFuture<User> find(IamRequest request) {
         String account = request.account().id();
         String name = request.find("UserName");
         if (name == null) {
@@ -43,16 +42,15 @@ final class UserActions {
             if (user == null || !account.equals(user.account())) {
                 throw IamRequest.invalid("Must specify userName when calling with non-User credentials");
             }
-            request.authorize(action, arn(user), "");
+            request.authorize(arn(user), "");
             return CompletableFuture.completedFuture(user);
         }
-        return request.users().findMember(account, name).thenApply(user -> authorized(request, user, action));
+        return request.users().findMember(account, name).thenApply(user -> authorized(request, user));
     }
 
-    static User authorized(IamRequest request, @Nullable User found, Action action) {
+    static User authorized(IamRequest request, @Nullable User found) {
         User visible = found == null || AccountRegistry.isRoot(found) || found.isAccount() ? null : found;
-        return request.authorized(
-                visible, UserActions::arn, action, "user/" + request.required("UserName"), "user-policy");
+        return request.authorized(visible, UserActions::arn, "user/" + request.required("UserName"), "user-policy");
     }
 
     /** Returns the ARN that policies name a user by. */
@@ -93,7 +91,7 @@ final class UserActions {
         S3Error.NOT_IMPLEMENTED.throwUnless(request.list("Tags", ".Key").isEmpty(), "Users cannot have tags.");
         String name = request.name("UserName", MAX_NAME);
         String path = request.path("Path", "/");
-        request.authorize(Action.CREATE_USER, Arn.ofIam(account.id(), "user" + path + name), "");
+        request.authorize(Arn.ofIam(account.id(), "user" + path + name), "");
         String id = request.gateway().uniqueName();
         User draft = new User(account.tenant().isEmpty() ? id : account.tenant() + "$" + id, name);
         User user = AccountRegistry.member(
@@ -112,20 +110,20 @@ final class UserActions {
     private static CompletableFuture<Response> update(IamRequest request) {
         request.required("UserName");
         String newName = request.findName("NewUserName", MAX_NAME);
-        return find(request, Action.UPDATE_USER).thenCompose(user -> {
+        return find(request).thenCompose(user -> {
             String path = request.path("NewPath", AccountRegistry.path(user));
             UnaryOperator<User> edit = before -> {
                 User named = newName == null ? before : before.withDisplayName(newName);
                 return AccountRegistry.member(named, request.account().id(), path, AccountRegistry.created(before));
             };
-            request.authorize(Action.UPDATE_USER, arn(edit.apply(user)), "");
+            request.authorize(arn(edit.apply(user)), "");
             return request.users().update(user.id(), edit).thenApply(x -> request.done());
         });
     }
 
     private static CompletableFuture<Response> delete(IamRequest request) {
         request.required("UserName");
-        return find(request, Action.DELETE_USER).thenCompose(user -> {
+        return find(request).thenCompose(user -> {
             if (!user.keys().isEmpty() || !IdentityPolicies.of(user).none()) { // Groups lose the user, as on radosgw.
                 throw S3Error.DELETE_CONFLICT.exception("The user still has access keys or policies.");
             }
@@ -138,7 +136,7 @@ final class UserActions {
 
     private static CompletableFuture<Response> list(IamRequest request) {
         String prefix = request.get("PathPrefix", "/");
-        request.authorize(Action.LIST_USERS, Arn.ofIam(request.account().id(), "user" + prefix), "");
+        request.authorize(Arn.ofIam(request.account().id(), "user" + prefix), "");
         return visible(request).thenApply(all -> {
             List<User> users = all.stream()
                     .filter(user -> AccountRegistry.path(user).startsWith(prefix))
@@ -149,7 +147,7 @@ final class UserActions {
 
     private static CompletableFuture<Response> summary(IamRequest request) {
         User account = request.account();
-        request.authorize(Action.GET_ACCOUNT_SUMMARY, Arn.ofIam(account.id(), "*"), "");
+        request.authorize(Arn.ofIam(account.id(), "*"), "");
         return visible(request)
                 .thenCombine(
                         request.groups().list(account.id(), IamGroup::id),

@@ -19,10 +19,10 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.ConditionContextBuilder;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
-import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.HashMap;
@@ -83,10 +83,8 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
                 .thenCompose(claims -> request.managedPolicies()
                         .named(claims.names(operator.claim()))
                         .thenCompose(arns -> {
-                            S3Error.ACCESS_DENIED.throwIf(
-                                    arns.isEmpty(),
-                                    "The token's claim '" + operator.claim()
-                                            + "' is missing or names no existing policy.");
+                            request.call().authorization().logDetail("subject", claims.subject());
+                            request.call().require(new Right.ClaimedPolicies(operator.claim(), arns));
                             S3Error.PACKED_POLICY_TOO_LARGE.throwIf(
                                     arns.size() > IdentityPolicies.MAX_ATTACHED,
                                     "The token names more than " + IdentityPolicies.MAX_ATTACHED + " policies.");
@@ -144,7 +142,8 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
                 OidcClaims.texts(value).forEach(text -> context.add(provider.name() + ":" + name, text)));
         SortedMap<String, String> tags = tags(claims);
         Identity identity = new Identity.WebIdentity(provider.name());
-        StsActions.requireTrust(request, new IdentityWithPolicies(identity, List.of(), List.of()), role, tags, context);
+        request.call().authorization().logDetail("subject", claims.subject());
+        StsActions.requireTrust(request, identity, role, tags, context);
 
         int seconds = StsActions.seconds(request, role.maxSessionSeconds());
         StsSession.WebUser web =

@@ -5,6 +5,7 @@ import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.AclHeaders;
 import io.spirula.rgw.policy.Action;
@@ -30,7 +31,7 @@ public final class RequestedAcl {
             AccessControlList acl = bucket.ownership().ofNewObject(headers, call.userId(), bucket.owner());
             bucket.block().requireAllowed(acl);
             if (acl.isShared()) {
-                call.access().requireNotDenied(call, Action.PUT_OBJECT_ACL);
+                call.require(new Right.NotDenied(Action.PUT_OBJECT_ACL));
             }
             return acl;
         });
@@ -42,7 +43,7 @@ public final class RequestedAcl {
             AccessControlList acl = headers.forOwner(owner.id(), owner.id());
             if (acl.isShared()) {
                 Arn bucket = Arn.ofBucket(call.target().tenant(), call.target().bucket());
-                call.access().requireNotDenied(call, Action.PUT_BUCKET_ACL, bucket);
+                call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_ACL, bucket));
             }
             return acl;
         });

@@ -11,6 +11,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
@@ -35,10 +36,8 @@ public final class CreateBucket implements S3Operation {
 
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
-        User user = call.user();
-        if (user == null || !user.tenant().equals(call.target().tenant())) {
-            throw S3Exception.denied("Only users of the bucket's tenant may create it.");
-        }
+        call.require(Right.Only.BUCKET_TENANT);
+        User user = Objects.requireNonNull(call.user());
         checkName(call.target().bucket());
         S3Error.NOT_IMPLEMENTED.throwUnless(
                 call.headers().get("x-amz-bucket-namespace", "global").equals("global"), "Buckets have one namespace.");
@@ -52,7 +51,8 @@ public final class CreateBucket implements S3Operation {
             return RequestedAcl.ofNewBucket(call, user).thenCompose(acl -> {
                 Bucket draft = draft(call, acl).withDocument(BucketTagging.DOCUMENT.name(), tags);
                 checkSettings(call, draft);
-                return create(call, user, call.gateway().replication().locate(draft, region.replaceFirst(":.*", "")));
+                Bucket located = call.gateway().replication().locate(draft, region.replaceFirst(":.*", ""));
+                return call.confirmRights().thenCompose(unused -> create(call, user, located));
             });
         });
     }
@@ -72,11 +72,11 @@ public final class CreateBucket implements S3Operation {
     private static void checkSettings(RequestContext call, Bucket draft) {
         Arn arn = Arn.ofBucket(draft.tenant(), draft.name());
         if (draft.objectLock()) {
-            call.access().requireNotDenied(call, Action.PUT_BUCKET_OBJECT_LOCK_CONFIGURATION, arn);
-            call.access().requireNotDenied(call, Action.PUT_BUCKET_VERSIONING, arn);
+            call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_OBJECT_LOCK_CONFIGURATION, arn));
+            call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_VERSIONING, arn));
         }
         if (draft.document(Authorizer.OWNERSHIP_CONTROLS) != null) {
-            call.access().requireNotDenied(call, Action.PUT_BUCKET_OWNERSHIP_CONTROLS, arn);
+            call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_OWNERSHIP_CONTROLS, arn));
         }
     }
 

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 public final class DeleteBucket implements S3Operation {
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
-        return call.buckets()
-                .remove(call.bucket())
+        return call.confirmRights()
+                .thenCompose(x -> call.buckets().remove(call.bucket()))
                 .thenCompose(x -> BucketLogging.finish(call))
                 .thenApply(x -> Response.of(204));
     }

@@ -9,6 +9,7 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.Action;
@@ -49,7 +50,7 @@ public final class DeleteObjects implements S3Operation {
 
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
-        call.access().requireForAnyKey(call, Action.DELETE_OBJECT);
+        call.require(new Right.OnAnyKey(Action.DELETE_OBJECT));
         return call.xml("Delete").thenCompose(request -> {
             List<XmlElement> objects = request.all("Object");
             if (objects.isEmpty() || objects.size() > MAX) {
@@ -100,7 +101,7 @@ public final class DeleteObjects implements S3Operation {
             S3Error.USER_KEY_MUST_BE_SPECIFIED.throwIf(item.key.isEmpty());
             String version = object.value("VersionId");
             RequestContext single = call.at(Bytes.of(item.key), version == null || version.isEmpty() ? null : version);
-            call.access().require(single, Action.DELETE_OBJECT);
+            single.require(new Right.OnTarget(Action.DELETE_OBJECT));
             DeleteObject.Conditions conditions = DeleteObject.Conditions.of(object);
             return new AccessLog(new LogObjectWriter(call.gateway(), call.access()))
                     .recordChange(

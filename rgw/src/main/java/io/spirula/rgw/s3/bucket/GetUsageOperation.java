@@ -4,18 +4,20 @@ import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Response;
-import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.xml.XmlWriter;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements Ceph's extension {@code GET /?usage}: the storage usage of the caller's buckets, with the quotas. */
 public final class GetUsageOperation implements S3Operation {
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
-        User user = S3Error.ACCESS_DENIED.throwIfNull(call.user(), "The request must be signed.");
+        call.require(Right.Only.SIGNED);
+        User user = Objects.requireNonNull(call.user());
         XmlWriter buckets = XmlWriter.fragment();
         StorageUsage.Sum sum = new StorageUsage.Sum();
         CompletableFuture<Void> counted = call.buckets()

@@ -3,19 +3,16 @@ package io.spirula.rgw.s3.bucket;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.operation.ConditionContextBuilder;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
@@ -23,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Lists the sender's buckets. Anonymous senders have none, and the root of a standalone gateway has all. As on MinIO,
@@ -41,8 +37,7 @@ public final class ListBuckets implements S3Operation {
         if (user == null) {
             return XmlResponses.answer("ListAllMyBucketsResult", xml -> xml.text("Buckets", ""));
         }
-        boolean isRoot =
-                call.caller().isAdministrator() && user.settings().containsKey(UserSettingNames.LISTS_ALL_BUCKETS);
+        boolean isRoot = call.isAllowed(Right.Only.STANDALONE_ROOT);
         Page page = new Page(call, user);
         CompletableFuture<Void> filled = isRoot || seesOpenedBuckets(call)
                 ? page.addOfTenant(bucket -> isRoot || isVisible(call, bucket))
@@ -61,13 +56,9 @@ public final class ListBuckets implements S3Operation {
 
     private static boolean isVisible(RequestContext call, Bucket bucket) {
         RequestContext there = call.at(new RequestTarget(bucket.tenant(), bucket.name(), Bytes.EMPTY, null), bucket);
-        Arn arn = Arn.ofBucket(bucket.tenant(), bucket.name());
         return bucket.owner().equals(call.userId())
-                || Stream.of(Action.LIST_BUCKET, Action.GET_BUCKET_LOCATION)
-                        .filter(action ->
-                                call.caller().requester().decide(action, arn, ConditionContextBuilder.of(there))
-                                        == PolicyDecision.ALLOW)
-                        .anyMatch(action -> call.access().isAllowed(there, action));
+                || there.isAllowed(new Right.ByIdentityPolicy(Action.LIST_BUCKET))
+                || there.isAllowed(new Right.ByIdentityPolicy(Action.GET_BUCKET_LOCATION));
     }
 
     /** The answer to one request, while it is written. */

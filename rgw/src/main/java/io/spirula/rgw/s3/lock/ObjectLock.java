@@ -9,6 +9,7 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.EventHoldDuration;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
@@ -34,10 +35,10 @@ public final class ObjectLock {
             requireLocks(call);
         }
         if (mode != null) {
-            call.access().require(call, Action.PUT_OBJECT_RETENTION);
+            call.require(new Right.OnTarget(Action.PUT_OBJECT_RETENTION));
         }
         if (hold != null) {
-            call.access().require(call, Action.PUT_OBJECT_LEGAL_HOLD);
+            call.require(new Right.OnTarget(Action.PUT_OBJECT_LEGAL_HOLD));
         }
         S3Error.INVALID_ARGUMENT.throwIf(mode == null && hasEnd, "A retention needs " + Retention.MODE + ".");
         Map<String, String> attributes = new TreeMap<>();
@@ -71,7 +72,7 @@ public final class ObjectLock {
     /** Adds the headers that describe the locks of a version to a response. */
     public static void write(Response response, RequestContext call, ObjectVersion version) {
         Retention retention = Retention.of(version);
-        if (retention != null && call.access().isAllowed(call, Action.GET_OBJECT_RETENTION)) {
+        if (retention != null && call.isAllowed(new Right.OnTarget(Action.GET_OBJECT_RETENTION))) {
             response.with(Retention.MODE, retention.mode().name())
                     .with(
                             Retention.UNTIL,
@@ -80,7 +81,7 @@ public final class ObjectLock {
             EventHoldDuration.set(response.headers(), retention.hold());
         }
         String hold = version.attribute(ObjectAttributeNames.LEGAL_HOLD);
-        if (hold != null && call.access().isAllowed(call, Action.GET_OBJECT_LEGAL_HOLD)) {
+        if (hold != null && call.isAllowed(new Right.OnTarget(Action.GET_OBJECT_LEGAL_HOLD))) {
             response.with(HEADER + "legal-hold", hold);
         }
     }
@@ -97,12 +98,8 @@ public final class ObjectLock {
 
     /** Returns whether the request sets x-amz-bypass-governance-retention and the caller is allowed to bypass. */
     public static boolean bypass(RequestContext call) {
-        boolean bypasses = "true".equalsIgnoreCase(call.headers().get("x-amz-bypass-governance-retention"))
-                && call.access().isAllowed(call, Action.BYPASS_GOVERNANCE_RETENTION);
-        if (bypasses) {
-            call.authorizations().add(changed -> call.access().require(changed, Action.BYPASS_GOVERNANCE_RETENTION));
-        }
-        return bypasses;
+        return "true".equalsIgnoreCase(call.headers().get("x-amz-bypass-governance-retention"))
+                && call.obtains(new Right.OnTarget(Action.BYPASS_GOVERNANCE_RETENTION));
     }
 
     /** Fails with AccessDenied if a lock forbids to delete a version. */

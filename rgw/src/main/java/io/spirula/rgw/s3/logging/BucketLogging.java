@@ -6,6 +6,7 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.object.HttpTime;
 import java.time.Instant;
@@ -39,7 +40,7 @@ public final class BucketLogging {
     /** Replaces the configuration. Only the owner of the bucket may do so, whatever its policy says. */
     public static CompletableFuture<Response> put(RequestContext call) {
         Bucket source = call.bucket();
-        S3Error.ACCESS_DENIED.throwUnless(call.userId().equals(source.owner()), "Only the bucket's owner may do this.");
+        call.require(Right.Only.BUCKET_OWNER);
         return call.xml(ROOT).thenCompose(document -> {
             LoggingConfiguration log = LoggingConfiguration.of(document, source);
             if (log == null) {
@@ -81,8 +82,7 @@ public final class BucketLogging {
         Instant now = call.gateway().clock().now();
         // Another request may have changed the configuration since this one has read the bucket.
         String request = call.gateway().uniqueName();
-        return call.buckets()
-                .update(call.bucket(), bucket -> {
+        return call.updateBucket(bucket -> {
                     String replaced = bucket.document(LoggingConfiguration.DOCUMENT);
                     EndedLog forgotten = EndedLog.nextForgotten(bucket);
                     return Objects.equals(document, replaced) || forgotten != null && !forgotten.equals(drained)

@@ -9,12 +9,6 @@ import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectChangeLog;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Authorizer;
-import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.policy.BucketAccessSettings;
-import io.spirula.rgw.policy.ConditionContext;
-import io.spirula.rgw.policy.Identity;
-import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.stream.AsyncLoop;
@@ -105,28 +99,12 @@ public final class LogObjectWriter {
             if (target == null || gateway.location(target).elsewhere() != null) {
                 return null;
             }
-            if (!allows(target, source, log)) {
+            if (!access.acceptsLogs(target, source, log.prefix())) {
                 throw S3Error.ACCESS_DENIED.exception("Logging bucket '" + target.name()
                         + "' does not allow logs of bucket '" + source.name() + "'.");
             }
             return target;
         });
-    }
-
-    /** Returns whether a bucket lets the logging service write the log of another one. */
-    private boolean allows(Bucket target, Bucket source, LoggingConfiguration log) {
-        ConditionContext context = new ConditionContext()
-                .add(
-                        "aws:SourceArn",
-                        Arn.ofBucket(source.tenant(), source.name()).toString())
-                .add("aws:SourceAccount", source.owner())
-                .add("aws:PrincipalIsAWSService", "true");
-        Arn resource = Arn.ofObject(target.tenant(), target.name(), log.prefix());
-        // Any user can have the service write, so a grant to it in an ACL means only the owner's own logs.
-        BucketAccessSettings settings =
-                access.settings(source.owner().equals(target.owner()) ? target : target.withAcl(Bytes.EMPTY));
-        return new IdentityWithPolicies(Identity.Service.LOGGING, List.of(), List.of())
-                .mayAccess(settings, null, Action.PUT_OBJECT, resource, context);
     }
 
     private static Bytes row(LoggingConfiguration log) {
@@ -252,7 +230,8 @@ public final class LogObjectWriter {
                             if (target == null) {
                                 return CompletableFuture.completedFuture("");
                             }
-                            boolean welcome = source.owner().equals(target.owner()) || allows(target, source, log);
+                            boolean welcome = source.owner().equals(target.owner())
+                                    || access.acceptsLogs(target, source, log.prefix());
                             return flush(source, target, log, evenIfEmpty && welcome);
                         }))
                 .exceptionally(error -> {

@@ -8,6 +8,7 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.AccessControlList;
@@ -30,17 +31,14 @@ public final class ListParts implements S3Operation {
         MultipartUploads uploads = call.objects().uploads();
         CompletableFuture<MultipartUpload> found = uploads.find(call.key(), id).exceptionallyCompose(error -> {
             // Writers must learn that their own upload has ended.
-            if (!(call.access().isAllowed(call, Action.LIST_MULTIPART_UPLOAD_PARTS)
-                    || call.access().isAllowed(call, Action.PUT_OBJECT))) {
-                throw call.access().denied(call, Action.LIST_MULTIPART_UPLOAD_PARTS);
+            if (!call.isAllowed(new Right.OnTarget(Action.PUT_OBJECT))) {
+                call.require(new Right.OnTarget(Action.LIST_MULTIPART_UPLOAD_PARTS));
             }
             return CompletableFuture.failedFuture(error);
         });
         return found.thenCompose(upload -> {
             AccessControlList acl = AccessControlList.ofStored(upload.acl(), upload.owner());
-            if (!call.access().isAllowed(call, Action.LIST_MULTIPART_UPLOAD_PARTS, acl)) {
-                throw call.access().denied(call, Action.LIST_MULTIPART_UPLOAD_PARTS);
-            }
+            call.require(new Right.OnUpload(Action.LIST_MULTIPART_UPLOAD_PARTS, acl));
             // The end of the upload removes its parts, which must not look as if they had never arrived.
             CompletableFuture<MultipartUploads.PartPage> parts = uploads.parts(call.key(), id, after, max)
                     .thenCompose(page -> uploads.find(call.key(), id).thenApply(unused -> page));

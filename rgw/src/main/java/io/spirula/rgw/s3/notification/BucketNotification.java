@@ -9,6 +9,8 @@ import io.spirula.rgw.notification.NotificationRule;
 import io.spirula.rgw.notification.TopicRegistry;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
+import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
@@ -63,7 +65,7 @@ public final class BucketNotification {
                                     .thenApply(topic ->
                                             S3Error.INVALID_ARGUMENT.throwIfNull(topic, "The topic does not exist."))
                                     .thenAccept(topic -> {
-                                        TopicAuthorizer.requirePublish(call, topic);
+                                        call.require(new Right.OnTopic(Action.PUBLISH, topic));
                                         owners.add(
                                                 UriEncoding.encode(topic.arn().toString()) + "="
                                                         + UriEncoding.encode(topic.owner()));

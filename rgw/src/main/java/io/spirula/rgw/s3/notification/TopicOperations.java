@@ -9,7 +9,9 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
 import io.spirula.rgw.notification.TopicRegistry;
+import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
@@ -28,12 +30,14 @@ public final class TopicOperations {
     private static final int MAX_ATTRIBUTE_CHARS = 64 << 10;
     private static final int MAX_KAFKA_NAME_CHARS = 249;
 
-    private static final Map<String, Handler> HANDLERS = Map.of(
-            "CreateTopic", TopicOperations::create,
-            "DeleteTopic", TopicOperations::delete,
-            "ListTopics", TopicOperations::list,
-            "GetTopicAttributes", TopicOperations::get,
-            "SetTopicAttributes", TopicOperations::set);
+    private static final Map<String, TopicOperation> OPERATIONS = Map.of(
+            "CreateTopic", new TopicOperation(Action.CREATE_TOPIC, TopicOperations::create),
+            "DeleteTopic", new TopicOperation(Action.DELETE_TOPIC, TopicOperations::delete),
+            "ListTopics", new TopicOperation(Action.LIST_TOPICS, TopicOperations::list),
+            "GetTopicAttributes", new TopicOperation(Action.GET_TOPIC_ATTRIBUTES, TopicOperations::get),
+            "SetTopicAttributes", new TopicOperation(Action.SET_TOPIC_ATTRIBUTES, TopicOperations::set));
+
+    private record TopicOperation(Action action, Handler handler) {}
 
     private interface Handler {
         CompletableFuture<Response> run(RequestContext call, QueryParameters form, TopicRegistry topics);
@@ -43,17 +47,17 @@ public final class TopicOperations {
 
     /** Returns the names of the operations in alphabetical order. */
     public static List<String> names() {
-        return HANDLERS.keySet().stream().sorted().toList();
+        return OPERATIONS.keySet().stream().sorted().toList();
     }
 
     /** Runs the SNS operation that the form's Action parameter names. Fails with NotImplemented if it is unknown. */
     public static CompletableFuture<Response> run(RequestContext call, QueryParameters form) {
-        S3Error.ACCESS_DENIED.throwIf(call.user() == null, "The request must be signed.");
+        call.require(Right.Only.SIGNED);
         String name = form.get("Action", "");
         S3Error.INVALID_ACTION.throwIf(name.isEmpty());
-        return S3Error.NOT_IMPLEMENTED
-                .throwIfNull(HANDLERS.get(name))
-                .run(call, form, new TopicRegistry(call.gateway()));
+        TopicOperation operation = S3Error.NOT_IMPLEMENTED.throwIfNull(OPERATIONS.get(name));
+        call.authorization().declare(DeclaredRights.afterLookup(operation.action));
+        return operation.handler.run(call, form, new TopicRegistry(call.settings()));
     }
 
     /**
@@ -71,10 +75,10 @@ public final class TopicOperations {
         checkPassword(call, attributes);
         checkKafkaName(name, attributes);
         Arn arn = topics.arn(call.tenant(), name);
-        TopicAuthorizer.requireOwn(call, arn, Action.CREATE_TOPIC);
+        call.require(new Right.OnTopic(Action.CREATE_TOPIC, arn, null));
         return topics.update(arn, present -> {
                     if (present != null) {
-                        TopicAuthorizer.require(call, present, Action.CREATE_TOPIC);
+                        call.require(new Right.OnTopic(Action.CREATE_TOPIC, present));
                     }
                     String owner = present == null ? call.userId() : present.owner();
                     return present != null && attributes.isEmpty()
@@ -130,7 +134,9 @@ public final class TopicOperations {
     private static CompletableFuture<Response> delete(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.update(arn(form), present -> {
                     if (present != null) {
-                        TopicAuthorizer.require(call, present, Action.DELETE_TOPIC);
+                        call.require(new Right.OnTopic(Action.DELETE_TOPIC, present));
+                    } else {
+                        call.require(new Right.OfEveryUser(Action.DELETE_TOPIC.toString()));
                     }
                     return null;
                 })
@@ -139,7 +145,7 @@ public final class TopicOperations {
 
     /** Lists the sender's topics. */
     private static CompletableFuture<Response> list(RequestContext call, QueryParameters form, TopicRegistry topics) {
-        TopicAuthorizer.requireOwn(call, topics.arn(call.tenant(), "*"), Action.LIST_TOPICS);
+        call.require(new Right.OnTopic(Action.LIST_TOPICS, topics.arn(call.tenant(), "*"), null));
         return topics.list(call.tenant(), form.get("NextToken", ""), PAGE)
                 .thenApply(page -> respond("ListTopics", call, xml -> {
                     xml.start("Topics");
@@ -158,7 +164,7 @@ public final class TopicOperations {
     private static CompletableFuture<Response> get(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.find(arn(form)).thenApply(found -> {
             Topic topic = S3Error.NOT_FOUND.throwIfNull(found);
-            TopicAuthorizer.require(call, topic, Action.GET_TOPIC_ATTRIBUTES);
+            call.require(new Right.OnTopic(Action.GET_TOPIC_ATTRIBUTES, topic));
             checkPassword(call, topic.attributes());
             Formatter endpoint = JsonFormatter.compact().openObject("");
             endpoint.put("EndpointAddress", topic.attribute(Topic.ENDPOINT));
@@ -185,7 +191,7 @@ public final class TopicOperations {
     private static CompletableFuture<Response> set(RequestContext call, QueryParameters form, TopicRegistry topics) {
         return topics.update(arn(form), found -> {
                     Topic present = S3Error.NOT_FOUND.throwIfNull(found);
-                    TopicAuthorizer.require(call, present, Action.SET_TOPIC_ATTRIBUTES);
+                    call.require(new Right.OnTopic(Action.SET_TOPIC_ATTRIBUTES, present));
                     Map<String, String> attributes = new TreeMap<>(present.attributes());
                     put(attributes, form.get("AttributeName", ""), form.get("AttributeValue", ""));
                     checkPassword(call, attributes);

@@ -13,6 +13,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.Action;
@@ -56,9 +57,9 @@ public final class CopyObject implements S3Operation {
             if (!replaceTags) {
                 attributes.remove(ObjectAttributeNames.TAGS);
                 if (original.attribute(ObjectAttributeNames.TAGS) != null) {
-                    call.access().requireForCopiedTags(call, original.tags());
+                    call.require(new Right.CopiedTags(original.tags()));
                     RequestContext read = call.at(RequestTarget.ofCopySource(call.tenant(), headers), source.bucket());
-                    call.access().requireNotDeniedForVersion(read.with(original), Action.GET_OBJECT_TAGGING);
+                    read.with(original).require(new Right.NotDenied(read.versioned(Action.GET_OBJECT_TAGGING)));
                 }
             }
             boolean keepsData = onItself && replace && changesOnlyMetadata(call, object, original, requested);

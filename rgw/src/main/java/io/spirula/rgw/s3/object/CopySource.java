@@ -14,6 +14,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.operation.TargetAuthorization;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.configuration.RequestPayment;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
@@ -93,7 +94,7 @@ public record CopySource(
             RequestPayment.requireConsent(read);
             return call.access()
                     .checkOwner(read)
-                    .thenCompose(x -> call.access().authorize(read, Action.GET_OBJECT))
+                    .thenCompose(x -> TargetAuthorization.require(read, Action.GET_OBJECT))
                     .thenApply(source -> {
                         if (GetObject.failedCondition(call.headers(), HEADER + "-", source.object()) != null) {
                             throw S3Error.PRECONDITION_FAILED.exception();

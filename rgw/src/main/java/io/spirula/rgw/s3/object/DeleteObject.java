@@ -96,7 +96,7 @@ public final class DeleteObject implements S3Operation {
         boolean bypass = ObjectLock.bypass(call);
         return call.objects()
                 .delete(call.key(), call.versionId(), call.userId(), version -> {
-                    call.access().requireNotDeniedByTags(call, Action.DELETE_OBJECT, version);
+                    call.requireToReplace(Action.DELETE_OBJECT, version);
                     conditions.check(version);
                     S3Error.PRECONDITION_FAILED.throwIf(conditions.match != null
                             && call.versionId() == null

@@ -3,6 +3,7 @@ package io.spirula.rgw.s3.object;
 import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.access.RequestedAcl;
@@ -31,7 +32,7 @@ public record NewObjectSettings(AccessControlList acl, ServerSideEncryption encr
         Map<String, String> attributes = new TreeMap<>(ObjectLock.attributes(call));
         String tags = TagSet.ofHeader(call.headers().get("x-amz-tagging", "")).attribute();
         if (tags != null) {
-            call.access().requireNotDenied(call, Action.PUT_OBJECT_TAGGING);
+            call.require(new Right.NotDenied(Action.PUT_OBJECT_TAGGING));
             attributes.put(ObjectAttributeNames.TAGS, tags);
         }
         attributes.putAll(encryption.attributes());

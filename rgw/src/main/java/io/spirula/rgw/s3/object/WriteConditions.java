@@ -18,7 +18,7 @@ public record WriteConditions(
         Headers headers = call.headers();
         WriteConditions conditions = new WriteConditions(headers.get("if-match"), headers.get("if-none-match"));
         return current -> {
-            call.access().requireNotDeniedByTags(call, Action.PUT_OBJECT, current);
+            call.requireToReplace(Action.PUT_OBJECT, current);
             conditions.check(current);
         };
     }

@@ -8,6 +8,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +93,7 @@ public final class Website {
                 .find(page.key(), null)
                 .thenCompose(index -> index == null
                                 || index.deleteMarker()
-                                || !call.access().isAllowed(page.with(index), Action.GET_OBJECT)
+                                || !page.with(index).isAllowed(new Right.OnTarget(Action.GET_OBJECT))
                         ? errorPage(error)
                         : CompletableFuture.completedFuture(
                                 Response.of(302).with("location", "/" + UriEncoding.encodePath(key) + "/")));

@@ -1,0 +1,126 @@
+package io.spirula.rgw.operation;
+
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.policy.AccessControlList;
+import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.policy.BucketAccessSettings;
+import io.spirula.rgw.policy.ConditionContext;
+import io.spirula.rgw.policy.DenialReason;
+import io.spirula.rgw.policy.IdentityWithPolicies;
+import io.spirula.rgw.policy.PolicyDecision;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The rules of {@link Authorizer#judge} for buckets and objects. Each returns the denial, or null. */
+record BucketRules(RequestContext call) {
+    @Nullable
+    S3Exception allowed(Action action) {
+        ObjectVersion version = call.version();
+        return allowed(action, version == null ? null : AccessControlList.ofStored(version.acl(), version.owner()));
+    }
+
+    @Nullable
+    S3Exception allowed(Action action, @Nullable AccessControlList objectAcl) {
+        S3Exception byKey = new IdentityRules(call).keyAllows(action);
+        return byKey != null
+                ? byKey
+                : allowed(call.versioned(action), objectAcl, () -> ConditionContextBuilder.of(call, action));
+    }
+
+    private @Nullable S3Exception allowed(
+            Action action, @Nullable AccessControlList objectAcl, Supplier<ConditionContext> conditions) {
+        return call.caller().isAdministrator()
+                        || requester()
+                                .mayAccess(
+                                        settings(),
+                                        objectAcl,
+                                        action,
+                                        call.target().arn(),
+                                        conditions.get())
+                ? null
+                : denial(action, conditions);
+    }
+
+    @Nullable
+    S3Exception allowedOnAnyKey(Action action) {
+        S3Exception byKey = new IdentityRules(call).keyAllows(action);
+        if (byKey != null) {
+            return byKey;
+        }
+        BucketAccessSettings bucket = settings();
+        return call.caller().isAdministrator()
+                        || requester().couldAccess(bucket, action)
+                        || requester().couldAccess(bucket, action.ofVersion())
+                ? null
+                : denial(action, this::conditions);
+    }
+
+    @Nullable
+    S3Exception allowedByIdentityPolicy(Action action) {
+        return requester().decide(action, call.target().arn(), conditions()) == PolicyDecision.ALLOW
+                ? allowed(action)
+                : denial(action, this::conditions);
+    }
+
+    @Nullable
+    S3Exception notDenied(Action action) {
+        return notDenied(action, this::conditions);
+    }
+
+    private @Nullable S3Exception notDenied(Action action, Supplier<ConditionContext> conditions) {
+        return !call.caller().isAdministrator()
+                        && requester()
+                                .isDenied(settings(), action, call.target().arn(), conditions.get())
+                ? denial(action, conditions)
+                : null;
+    }
+
+    @Nullable
+    S3Exception notDeniedByTags(Action action, ObjectVersion version) {
+        return requester().asksForExistingTags(settings())
+                ? new BucketRules(call.with(version)).notDenied(call.versioned(action))
+                : null;
+    }
+
+    @Nullable
+    S3Exception copiedTags(Map<String, String> tags) {
+        Supplier<ConditionContext> conditions = () -> ConditionContextBuilder.ofCopy(call, tags);
+        S3Exception denial = allowed(Action.PUT_OBJECT, null, conditions);
+        return denial != null ? denial : notDenied(Action.PUT_OBJECT_TAGGING, conditions);
+    }
+
+    @Nullable
+    S3Exception missingObject() {
+        ConditionContext conditions = conditions().add("s3:prefix", call.key().utf8());
+        Arn bucket = Arn.ofBucket(call.bucket().tenant(), call.bucket().name());
+        if (call.caller().isAdministrator()
+                || requester().mayAccess(settings(), null, Action.LIST_BUCKET, bucket, conditions)) {
+            return null;
+        }
+        DenialReason reason = new DenialReason(requester(), Action.LIST_BUCKET, bucket, conditions);
+        return S3Error.ACCESS_DENIED.exception().because(() -> "The object does not exist. " + reason.text(settings()));
+    }
+
+    private S3Exception denial(Action action, Supplier<ConditionContext> conditions) {
+        return S3Error.ACCESS_DENIED
+                .exception()
+                .because(() ->
+                        new DenialReason(requester(), action, call.target().arn(), conditions.get()).text(settings()));
+    }
+
+    private IdentityWithPolicies requester() {
+        return call.caller().requester();
+    }
+
+    private BucketAccessSettings settings() {
+        return call.access().settings(call.bucket());
+    }
+
+    private ConditionContext conditions() {
+        return ConditionContextBuilder.of(call);
+    }
+}
