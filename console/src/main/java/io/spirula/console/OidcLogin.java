@@ -3,8 +3,8 @@ package io.spirula.console;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
-import io.spirula.common.admin.http.OidcHttpClient;
 import io.spirula.common.env.Clock;
+import io.spirula.common.http.client.HttpOidcTransport;
 import io.spirula.common.oidc.AuthorizationCodeFlow;
 import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.oidc.OidcException;
@@ -54,7 +54,7 @@ public final class OidcLogin implements HttpServer.Handler {
     private final HttpServer.Handler others;
     private final Clock clock;
     private final RandomGenerator random;
-    private final OidcTransport transport = new OidcHttpClient();
+    private final OidcTransport transport = new HttpOidcTransport();
 
     /** Limits the lines in the log, but not the logins, because many users may share an address. */
     private final FailedLoginLimiter logged = new FailedLoginLimiter(100);

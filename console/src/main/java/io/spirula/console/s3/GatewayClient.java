@@ -6,12 +6,10 @@ import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.env.Clock;
+import io.spirula.common.http.client.PooledHttpClient;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -22,10 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Signs requests and sends them to a gateway, with both bodies streamed. Any thread may use it. */
@@ -33,7 +28,6 @@ final class GatewayClient implements AutoCloseable {
     /** The gateway accepts any region. */
     static final String REGION = "us-east-1";
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
     private static final int UPLOAD_BYTES_PER_SECOND_MIN = 8 << 10;
     /** From this size on, the gateway is asked first. The JDK's client would miss a refusal while it sends the body. */
@@ -41,7 +35,7 @@ final class GatewayClient implements AutoCloseable {
 
     private final Clock clock;
     /** Created at the first request, because most managers never get one. */
-    private @Nullable HttpClient client;
+    private @Nullable PooledHttpClient client;
 
     private String authorities = "";
     private boolean closed;
@@ -80,9 +74,11 @@ final class GatewayClient implements AutoCloseable {
                     ApiError.require(value.matches("[ -~]*"), "the header " + name + " is not printable ASCII");
                     signed.header(name, value);
                 });
-        return await(
-                client(gateway).sendAsync(signed.build(), unused -> new ResponseBody()),
-                SILENCE_MAX.plusSeconds(length / UPLOAD_BYTES_PER_SECOND_MIN));
+        return client(gateway)
+                .send(
+                        signed.build(),
+                        unused -> new ResponseBody(),
+                        SILENCE_MAX.plusSeconds(length / UPLOAD_BYTES_PER_SECOND_MIN));
     }
 
     private static long length(HttpServerRequest request) {
@@ -92,23 +88,7 @@ final class GatewayClient implements AutoCloseable {
         return Long.parseLong(Objects.requireNonNullElse(request.header("Content-Length"), "0"));
     }
 
-    private static <T> T await(CompletableFuture<T> response, Duration timeout) throws IOException {
-        try {
-            return response.get(timeout.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw new IOException(
-                    e.getCause() instanceof ConnectException ? "there is no connection" : e.getMessage(), e);
-        } catch (TimeoutException e) {
-            response.cancel(true);
-            throw new IOException("there is no answer after " + timeout.toSeconds() + " s", e);
-        } catch (InterruptedException e) {
-            response.cancel(true);
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the console is stopping");
-        }
-    }
-
-    private synchronized HttpClient client(GatewayEndpoint gateway) throws IOException {
+    private synchronized PooledHttpClient client(GatewayEndpoint gateway) throws IOException {
         if (closed) {
             throw new IOException("the console is stopping");
         }
@@ -117,13 +97,8 @@ final class GatewayClient implements AutoCloseable {
                 client.shutdown();
             }
             authorities = gateway.authorities();
-            HttpClient.Builder builder = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .proxy(HttpClient.Builder.NO_PROXY)
-                    .executor(Thread::startVirtualThread)
-                    .connectTimeout(CONNECT_TIMEOUT);
-            client = (authorities.isEmpty() ? builder : builder.sslContext(GatewayEndpoint.trusting(authorities)))
-                    .build();
+            client = new PooledHttpClient(
+                    authorities.isEmpty() ? null : GatewayEndpoint.trusting(authorities), Thread::startVirtualThread);
         }
         return client;
     }

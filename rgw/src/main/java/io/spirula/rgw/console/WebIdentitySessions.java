@@ -1,9 +1,9 @@
 package io.spirula.rgw.console;
 
 import io.spirula.common.admin.http.HttpServerRequest;
-import io.spirula.common.admin.http.OidcHttpClient;
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.client.HttpOidcTransport;
 import io.spirula.common.oidc.AuthorizationCodeFlow;
 import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.oidc.OidcException;
@@ -21,7 +21,7 @@ public final class WebIdentitySessions implements OidcLogin.Sessions {
 
     private final GatewayConsole console;
     private final ConsoleSettings settings;
-    private final OidcTransport toGateway = new OidcHttpClient();
+    private final OidcTransport toGateway = new HttpOidcTransport();
 
     public WebIdentitySessions(GatewayConsole console, ConsoleSettings settings) {
         this.console = console;

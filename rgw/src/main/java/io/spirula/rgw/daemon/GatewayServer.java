@@ -18,9 +18,9 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.ConnectionAdmission;
 import io.spirula.rgw.http.HttpFrontend;
 import io.spirula.rgw.http.HttpHandler;
-import io.spirula.rgw.http.PeerZoneHttpClient;
+import io.spirula.rgw.http.HttpZoneTransport;
 import io.spirula.rgw.http.TlsCertificate;
-import io.spirula.rgw.http.WebhookClient;
+import io.spirula.rgw.http.WebhookSender;
 import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
@@ -80,7 +80,7 @@ public final class GatewayServer implements AutoCloseable {
     private final Map<NettyReactor, RequestRouter> routers = new LinkedHashMap<>();
     private final RequestTargetParser addressing;
     private final MultisiteAgent site;
-    private final PeerZoneHttpClient otherZones;
+    private final HttpZoneTransport otherZones;
     private final KafkaSender kafka;
     private final WorkerThreads workers;
     private final List<HttpFrontend> frontends = new ArrayList<>();
@@ -94,7 +94,7 @@ public final class GatewayServer implements AutoCloseable {
     private GatewayServer(
             List<GatewayReactor> reactors,
             MultisiteAgent site,
-            PeerZoneHttpClient otherZones,
+            HttpZoneTransport otherZones,
             GatewaySettings settings,
             long heapBytes) {
         this.reactor = reactors.getFirst().reactor();
@@ -125,7 +125,7 @@ public final class GatewayServer implements AutoCloseable {
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
         LifecycleWorker lifecycle = new LifecycleWorker(gateway, settings.lifecycleDay());
         AllowedNotificationEndpoints allowed = settings.allowedEndpoints();
-        WebhookClient webhooks = new WebhookClient(reactor, EVENT_TIMEOUT, allowed::check);
+        WebhookSender webhooks = new WebhookSender(reactor, EVENT_TIMEOUT, allowed::check);
         kafka = new KafkaSender(reactor, EVENT_TIMEOUT);
         NotificationEventQueue events =
                 new NotificationEventQueue(gateway, new NotificationSender(webhooks, kafka, allowed));
@@ -229,7 +229,7 @@ public final class GatewayServer implements AutoCloseable {
             List<GatewayReactor> reactors, GatewaySettings settings, Clock clock, long heapBytes) {
         NettyReactor reactor = reactors.getFirst().reactor();
         GatewayStore store = reactors.getFirst().store();
-        PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, settings.verifyZones());
+        HttpZoneTransport otherZones = new HttpZoneTransport(reactor, settings.verifyZones());
         return GatewayStorageLayer.open(
                         store, clock, new SecureRandom(), settings.garbageDelay(), settings.encryption())
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))

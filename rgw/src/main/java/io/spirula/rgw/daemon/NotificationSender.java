@@ -1,9 +1,9 @@
 package io.spirula.rgw.daemon;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.http.WebhookClient;
+import io.spirula.common.http.client.UrlAuthority;
+import io.spirula.rgw.http.WebhookSender;
 import io.spirula.rgw.kafka.KafkaSender;
-import io.spirula.rgw.message.UrlAuthority;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.notification.Topic;
@@ -12,7 +12,7 @@ import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends events to the HTTP and Kafka endpoints of topics. Errors are logged, so they omit the URL with its secrets. */
-record NotificationSender(WebhookClient webhooks, KafkaSender kafka, AllowedNotificationEndpoints allowed)
+record NotificationSender(WebhookSender webhooks, KafkaSender kafka, AllowedNotificationEndpoints allowed)
         implements NotificationEventQueue.Sender {
     @Override
     public CompletableFuture<Void> send(Topic topic, Bytes key, Bytes document) {

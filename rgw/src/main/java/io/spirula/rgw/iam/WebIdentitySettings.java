@@ -1,6 +1,6 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.common.admin.http.OidcHttpClient;
+import io.spirula.common.http.client.HttpOidcTransport;
 import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.oidc.OidcTransport;
 import io.spirula.common.types.IpNetwork;
@@ -44,8 +44,8 @@ public record WebIdentitySettings(
                 : address -> networks.stream().anyMatch(network -> network.contains(address));
         return new WebIdentitySettings(
                 operator,
-                new OidcHttpClient(),
-                () -> new OidcHttpClient(allowed, MAX_REQUESTS_OF_OWNER, OidcHttpClient.TIMEOUT));
+                new HttpOidcTransport(),
+                () -> new HttpOidcTransport(allowed, MAX_REQUESTS_OF_OWNER, HttpOidcTransport.TIMEOUT));
     }
 
     static boolean isPublic(InetAddress address) {

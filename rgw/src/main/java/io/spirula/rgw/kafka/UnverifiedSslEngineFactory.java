@@ -1,6 +1,6 @@
 package io.spirula.rgw.kafka;
 
-import io.spirula.rgw.http.UnverifiedTls;
+import io.spirula.common.http.client.UnverifiedTls;
 import java.security.KeyStore;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.spirula.rgw.notification;
 
-import io.spirula.rgw.message.UrlAuthority;
+import io.spirula.common.http.client.UrlAuthority;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.http.HttpFrontend;
-import io.spirula.rgw.http.WebhookClient;
+import io.spirula.rgw.http.WebhookSender;
 import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.notification.KafkaEndpoint;
@@ -113,7 +113,7 @@ class NotificationSenderTest {
             AllowedNotificationEndpoints allowed = AllowedNotificationEndpoints.parse(option, "");
             Duration timeout = Duration.ofMinutes(1);
             NotificationSender sender = new NotificationSender(
-                    new WebhookClient(reactor, timeout, allowed::check), new KafkaSender(reactor, timeout), allowed);
+                    new WebhookSender(reactor, timeout, allowed::check), new KafkaSender(reactor, timeout), allowed);
             String endpoint = url.replace("PORT", Integer.toString(server.port()));
             Topic topic = new Topic("default", "", "t", "alice", Map.of(Topic.ENDPOINT, endpoint));
             var sent = CompletableFuture.completedFuture(Bytes.of("{}"))

@@ -21,7 +21,7 @@ import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.http.PeerZoneHttpClient;
+import io.spirula.rgw.http.HttpZoneTransport;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
@@ -294,7 +294,7 @@ public final class RadosgwAdmin {
 
     /** Runs a command on an open store, whose futures complete on {@code reactor}. */
     static void runOn(GatewayStore store, NettyReactor reactor, Config config, Consumer<MultisiteAgent> command) {
-        try (PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, config.get(RGW_VERIFY_SSL))) {
+        try (HttpZoneTransport otherZones = new HttpZoneTransport(reactor, config.get(RGW_VERIFY_SSL))) {
             command.accept(AdminInvocation.await(GatewayStorageLayer.open(
                             store,
                             reactor.clock(),

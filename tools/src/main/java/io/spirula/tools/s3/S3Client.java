@@ -3,15 +3,14 @@ package io.spirula.tools.s3;
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.client.PooledHttpClient;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.message.UriEncoding;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -24,7 +23,8 @@ public record S3Client(URI endpoint, String accessKey, String secretKey) {
     /** The header with the body's SHA-256. */
     public static final String PAYLOAD = AwsRequestSigner.PAYLOAD_HEADER;
 
-    private static final int TIMEOUT_MS = 60_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final PooledHttpClient CLIENT = new PooledHttpClient(null, null);
 
     /** Creates a bucket unless this user has it already. */
     public void createBucket(String bucket) {
@@ -66,21 +66,18 @@ public record S3Client(URI endpoint, String accessKey, String secretKey) {
         } else {
             headers = signer.sign(method, uri, given, given.getOrDefault(PAYLOAD, UNSIGNED), Instant.now());
         }
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+                .method(
+                        method,
+                        HttpRequest.BodyPublishers.ofByteArray(body.backingArray(), body.backingOffset(), body.size()));
+        headers.forEach(request::header);
         try {
-            HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-            request.setRequestMethod(method);
-            request.setConnectTimeout(TIMEOUT_MS);
-            request.setReadTimeout(TIMEOUT_MS);
-            headers.forEach(request::setRequestProperty);
-            if (method.equals("PUT")) {
-                request.setDoOutput(true);
-                try (OutputStream out = request.getOutputStream()) {
-                    out.write(body.backingArray(), body.backingOffset(), body.size());
-                }
+            HttpResponse<byte[]> answer =
+                    CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofByteArray(), TIMEOUT);
+            if (answer.statusCode() >= 400) {
+                throw new IOException(method + " " + path + " failed with the status " + answer.statusCode());
             }
-            try (InputStream answer = request.getInputStream()) {
-                return Bytes.wrap(answer.readAllBytes());
-            }
+            return Bytes.wrap(answer.body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -3,7 +3,7 @@ package io.spirula.tools.s3import;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.http.UnverifiedTls;
+import io.spirula.common.http.client.UnverifiedTls;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.xml.XmlElement;
@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The S3 server that an import reads. This class can send only GET and HEAD, so no import changes its source. It uses
  * path-style addresses and no proxy, and follows no redirect. Any thread may call it.
+ *
+ * <p>It cannot use {@code PooledHttpClient}, which refuses host names with underscores, as containers often have.
  */
 public final class SourceServer {
     private static final int DOCUMENT_BYTES_MAX = 8 << 20;

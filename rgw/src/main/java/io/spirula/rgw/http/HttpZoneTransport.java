@@ -1,14 +1,16 @@
 package io.spirula.rgw.http;
 
+import io.spirula.common.auth.AuthServer.Reply;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.http.client.PooledHttpClient;
+import io.spirula.common.http.client.UnverifiedTls;
 import io.spirula.rgw.sync.ZoneTransport;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -25,9 +27,8 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Calls the gateways of other zones with the JDK's HTTP client. Uses no proxy and follows no redirect. */
-public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+/** Calls the gateways of other zones, and explains failures to the operator. */
+public final class HttpZoneTransport implements ZoneTransport, AutoCloseable {
 
     private final Reactor reactor;
     private final boolean verify;
@@ -38,22 +39,22 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
     private boolean closed;
 
     /**
-     * The connections to one endpoint of another zone. Each endpoint has its own HttpClient, because the JDK can close
-     * connections only by closing the whole client.
+     * The connections to one endpoint of another zone. Each endpoint has its own PooledHttpClient, because the JDK can
+     * close connections only by closing the whole client.
      */
     private final class ConnectionPool {
         /**
          * The HTTP client for this endpoint. It is created off the reactor thread, because that reads the JDK's trusted
          * certificates from disk.
          */
-        final CompletableFuture<HttpClient> client =
-                CompletableFuture.supplyAsync(PeerZoneHttpClient.this::newClient, Thread::startVirtualThread);
+        final CompletableFuture<PooledHttpClient> client =
+                CompletableFuture.supplyAsync(HttpZoneTransport.this::newClient, Thread::startVirtualThread);
 
         boolean mayHaveIdleConnections;
 
         /** Closes the connections when the requests in flight have ended. */
         void close() {
-            var unusedFuture = client.thenAccept(HttpClient::shutdown);
+            var unusedFuture = client.thenAccept(PooledHttpClient::shutdown);
         }
     }
 
@@ -62,17 +63,13 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
      *
      * @param verify whether the certificates of endpoints with TLS must be valid (rgw_verify_ssl)
      */
-    public PeerZoneHttpClient(Reactor reactor, boolean verify) {
+    public HttpZoneTransport(Reactor reactor, boolean verify) {
         this.reactor = reactor;
         this.verify = verify;
     }
 
-    private HttpClient newClient() {
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .connectTimeout(CONNECT_TIMEOUT);
-        return (verify ? builder : builder.sslContext(UnverifiedTls.CONTEXT)).build();
+    private PooledHttpClient newClient() {
+        return new PooledHttpClient(verify ? null : UnverifiedTls.CONTEXT, null);
     }
 
     @Override
@@ -100,8 +97,7 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
 
     private CompletableFuture<Reply> exchange(
             String endpoint, ConnectionPool pool, HttpRequest request, Duration timeout) {
-        CompletableFuture<HttpResponse<byte[]>> sent =
-                pool.client.join().sendAsync(request, head -> new LimitedBodySubscriber(MAX_BYTES));
+        CompletableFuture<HttpResponse<byte[]>> sent = pool.client.join().fetch(request, MAX_BYTES);
         // The timeout of HttpRequest would not cover the body of the response.
         Reactor.Timer deadline = reactor.schedule(timeout, () -> {
             sent.cancel(true);

@@ -32,16 +32,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PeerZoneHttpClientTest {
+class HttpZoneTransportTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final String OK = "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok";
 
     private final NettyReactor reactor = NettyReactor.start("test");
-    private final PeerZoneHttpClient client = new PeerZoneHttpClient(reactor, false);
+    private final HttpZoneTransport client = new HttpZoneTransport(reactor, false);
     private final ServerSocket server = new ServerSocket(0, 8, LOOPBACK);
 
-    PeerZoneHttpClientTest() throws IOException {
+    HttpZoneTransportTest() throws IOException {
         server.setSoTimeout((int) PATIENCE.toMillis());
     }
 
@@ -155,13 +155,13 @@ class PeerZoneHttpClientTest {
             throws Exception {
         byte[] data = new byte[3_000_001];
         new Random(1).nextBytes(data);
-        try (PeerZoneHttpClient strict = new PeerZoneHttpClient(reactor, true);
+        try (HttpZoneTransport strict = new HttpZoneTransport(reactor, true);
                 HttpFrontend gateway = HttpFrontend.listen(
                         reactor,
                         new InetSocketAddress(LOOPBACK, 0),
                         TestCertificate.create(directory, "EC").forServer(),
                         HttpFrontend.Limits.DEFAULT,
-                        PeerZoneHttpClientTest::echo)) {
+                        HttpZoneTransportTest::echo)) {
             String endpoint = "https://127.0.0.1:" + gateway.port();
 
             assertThat(client.post(endpoint, "key", Bytes.wrap(data), PATIENCE).join())

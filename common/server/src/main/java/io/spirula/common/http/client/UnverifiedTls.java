@@ -1,4 +1,4 @@
-package io.spirula.rgw.http;
+package io.spirula.common.http.client;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.security.GeneralSecurityException;

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Tier.CI)
-class WebhookClientTest {
+class WebhookSenderTest {
     private final NettyReactor reactor = NettyReactor.start("test");
-    private final WebhookClient client = new WebhookClient(reactor, Duration.ofMinutes(1), _ -> {});
+    private final WebhookSender client = new WebhookSender(reactor, Duration.ofMinutes(1), _ -> {});
     private final List<String> received = new CopyOnWriteArrayList<>();
 
     @AfterEach
@@ -52,7 +52,7 @@ class WebhookClientTest {
         });
     }
 
-    private static int post(WebhookClient client, String url, boolean verify) throws Exception {
+    private static int post(WebhookSender client, String url, boolean verify) throws Exception {
         return client.post(URI.create(url), Bytes.of("{\"a\":1}"), verify).get(2, TimeUnit.MINUTES);
     }
 
@@ -64,7 +64,7 @@ class WebhookClientTest {
             url = "http://" + host;
             assertThat(post(client, url + "/p?q=1", true)).isEqualTo(202);
             assertThat(received).containsExactly("POST " + host + "/p?q=1 application/json {\"a\":1}");
-            WebhookClient hasty = new WebhookClient(reactor, Duration.ofMillis(50), _ -> {});
+            WebhookSender hasty = new WebhookSender(reactor, Duration.ofMillis(50), _ -> {});
             assertThatThrownBy(() -> post(hasty, url + "/silent", true)).hasMessageContaining("in time");
         }
         assertThatThrownBy(() -> post(client, url, true)).hasMessageContaining("refused");

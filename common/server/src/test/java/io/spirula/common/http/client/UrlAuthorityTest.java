@@ -1,4 +1,4 @@
-package io.spirula.rgw.message;
+package io.spirula.common.http.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

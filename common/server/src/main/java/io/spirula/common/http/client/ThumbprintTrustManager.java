@@ -1,4 +1,4 @@
-package io.spirula.common.admin.http;
+package io.spirula.common.http.client;
 
 import io.spirula.common.oidc.Thumbprints;
 import java.io.IOException;
@@ -7,7 +7,6 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -17,13 +16,13 @@ import javax.net.ssl.X509TrustManager;
  * adds the check of the host name to trust managers of this plain type.
  */
 record ThumbprintTrustManager(Thumbprints thumbprints) implements X509TrustManager {
-    SSLSocketFactory sockets() throws GeneralSecurityException {
+    SSLContext context() throws GeneralSecurityException {
         if (thumbprints.isEmpty()) {
-            return SSLContext.getDefault().getSocketFactory();
+            return SSLContext.getDefault();
         }
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {this}, null);
-        return context.getSocketFactory();
+        return context;
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.spirula.rgw.http;
+package io.spirula.common.http.client;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;

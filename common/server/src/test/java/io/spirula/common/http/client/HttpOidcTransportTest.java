@@ -1,8 +1,12 @@
-package io.spirula.common.admin.http;
+package io.spirula.common.http.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.oidc.OidcTransport;
 import io.spirula.common.oidc.Thumbprints;
 import java.io.ByteArrayInputStream;
@@ -31,14 +35,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class OidcHttpClientTest {
+class HttpOidcTransportTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private final URI uri = URI.create("http://localhost:" + server.getLocalPort() + "/keys");
-    private final OidcHttpClient client = new OidcHttpClient(address -> true, 1, PATIENCE);
+    private final HttpOidcTransport client = new HttpOidcTransport(address -> true, 1, PATIENCE);
 
-    OidcHttpClientTest() throws IOException {
+    HttpOidcTransportTest() throws IOException {
         server.setSoTimeout((int) PATIENCE.toMillis());
     }
 
@@ -69,6 +73,7 @@ class OidcHttpClientTest {
         "HTTP/1.1 302 Found|Location: /other||moved, 302 moved",
         "HTTP/1.1 200 OK|Content-Length: 3||{}, incomplete",
         "HTTP/1.1 200 OK|Content-Length: 300000||, too long",
+        "HTTP/1.1 103 Early Hints||HTTP/1.0 200 OK||{}, 200 {}",
         "hello||, not HTTP"
     })
     void aResponseIsReadWholeOrRefused(String response, String outcome) throws IOException {
@@ -82,7 +87,7 @@ class OidcHttpClientTest {
 
     @Test
     void theResolvedAddressIsChecked() {
-        assertThat(get(new OidcHttpClient(address -> !address.isLoopbackAddress(), 1, PATIENCE), uri)
+        assertThat(get(new HttpOidcTransport(address -> !address.isLoopbackAddress(), 1, PATIENCE), uri)
                         .join())
                 .contains("not in the allowed networks");
     }
@@ -91,8 +96,8 @@ class OidcHttpClientTest {
     void aSilentServerHoldsFewRequestsForALimitedTime() {
         CompletableFuture<String> waiting = get(client, uri);
 
-        assertThat(get(client, uri).join()).contains("Too many requests");
-        assertThat(get(new OidcHttpClient(address -> true, 1, Duration.ofMillis(50)), uri)
+        assertThat(get(client, uri).join()).contains("too many requests");
+        assertThat(get(new HttpOidcTransport(address -> true, 1, Duration.ofMillis(50)), uri)
                         .join())
                 .contains("does not answer in time");
         assertThat(waiting).isNotDone();
@@ -157,6 +162,23 @@ class OidcHttpClientTest {
                                             + secure.address().getPort()))
                             .join())
                     .contains("SSLHandshakeException");
+        }
+    }
+
+    @Test
+    void interimAnswersAreLimited() throws IOException {
+        assertThat(exchange("HTTP/1.1 102 Processing||".repeat(16))).contains("too many interim answers");
+    }
+
+    @Test
+    void aStatusDoesNotWaitForTheBody() throws IOException {
+        var status = new RestrictedHttpClient(
+                        address -> {}, 1, PATIENCE, Thread.ofVirtual().factory())
+                .status(new RestrictedHttpClient.Request(uri, Map.of(), Bytes.of("{}"), SSLContext::getDefault));
+        try (Socket socket = server.accept()) {
+            String head = "HTTP/1.1 100 Continue||HTTP/1.1 202 Accepted|Content-Length: 9000000||";
+            socket.getOutputStream().write(head.replace("|", "\r\n").getBytes(StandardCharsets.UTF_8));
+            assertThat(status.join()).isEqualTo(202);
         }
     }
 }
