@@ -26,5 +26,6 @@ module io.spirula.librados {
     exports io.spirula.common.maps to io.spirula.rbd;
     exports io.spirula.common.message.cephfs to io.spirula.rbd;
     exports io.spirula.librados.call to io.spirula.rbd;
+    exports io.spirula.common.rbd to io.spirula.rbd;
     exports io.spirula.librados.internal to io.spirula.rbd;
 }

@@ -4,6 +4,7 @@ import static io.spirula.librados.internal.RadosCalls.refuseIf;
 import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.rbd.SnapshotDescription;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.CallSeries;
 import io.spirula.librados.RadosException;
@@ -155,7 +156,7 @@ public final class Image implements AutoCloseable {
     public List<SnapshotInfo> snapshots() {
         ImageHeader header = view().header();
         return header.snapshots().stream()
-                .filter(ImageHeader.Snapshot::isOfUser)
+                .filter(SnapshotDescription::isOfUser)
                 .map(s -> RadosCalls.orNull(() -> new SnapshotInfo(
                         s.id(),
                         s.name().utf8(),
@@ -259,7 +260,7 @@ public final class Image implements AutoCloseable {
                 .forEach(
                         change -> visitor.accept(new Extent(change.offset(), (int) change.length(), change.hasData())));
         for (ImageView layer = to.parent(); layer != null && from == null; layer = layer.parent()) {
-            ImageHeader.Snapshot inherited = layer.header().snapshot(layer.snapshot());
+            SnapshotDescription inherited = layer.header().snapshot(layer.snapshot());
             refuseIf(
                     inherited == null || inherited.isLeftOver(),
                     Errno.ENOENT,

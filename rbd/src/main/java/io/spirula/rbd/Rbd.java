@@ -259,7 +259,7 @@ public final class Rbd {
         List<TrashedImage> all = new ArrayList<>();
         directory.trash().forEach((id, entry) -> {
             if (entry.isOfUser()) {
-                all.add(new TrashedImage(id, entry.name(), entry.deleted(), entry.keptUntil()));
+                all.add(new TrashedImage(id, entry.name().utf8(), entry.deleted(), entry.keptUntil()));
             }
         });
         return all;

@@ -13,10 +13,11 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.mgrlink.MonitorStateChange;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.dashboard.account.Role.SecurityScope;
-import io.spirula.mgr.rbd.ImageSpec;
+import io.spirula.mgr.rbd.ImageArguments;
 import io.spirula.mgr.rbd.RbdModuleConnection;
 import io.spirula.mgr.rbd.client.ImageAdministration;
 import io.spirula.rbd.ImageOptions;
+import io.spirula.rbd.internal.ImageSpec;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +86,7 @@ final class ImageRoutes {
 
     private static ImageSpec spec(ApiCall call) {
         return call.has("image_spec")
-                ? ImageSpec.parse(call.text("image_spec"), "")
+                ? ImageArguments.parse(call.text("image_spec"), "")
                 : new ImageSpec(call.text("pool_name"), call.text("namespace"), call.text("name"));
     }
 
@@ -111,7 +112,7 @@ final class ImageRoutes {
     private @Nullable Object create(ApiCall call) {
         String pool = call.text("pool_name");
         long sizeBytes = call.integer("size", 0);
-        if (sizeBytes < 0 || !ImageSpec.parse(spec(call).toString(), "").equals(spec(call))) {
+        if (sizeBytes < 0 || !ImageArguments.parse(spec(call).toString(), "").equals(spec(call))) {
             throw ApiError.badRequest("'size' must not be negative, and names must not contain '/'");
         }
         requireRbdPool(pool);

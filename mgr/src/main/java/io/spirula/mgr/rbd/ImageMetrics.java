@@ -11,6 +11,7 @@ import io.spirula.common.message.mgr.RbdImageIoStats.IoTotals;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
+import io.spirula.rbd.internal.ImageSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
+import io.spirula.rbd.internal.ImageSpec;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

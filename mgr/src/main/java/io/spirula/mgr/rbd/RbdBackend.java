@@ -4,6 +4,7 @@ import io.spirula.common.command.CommandException;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.mgr.RbdImageIoStats;
+import io.spirula.rbd.internal.ImageSpec;
 import io.spirula.rbd.internal.RbdPoolNamespace;
 import io.spirula.rbd.internal.TenantRights;
 import java.util.List;

@@ -18,6 +18,7 @@ import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.module.AsyncModuleCommandHandler;
 import io.spirula.mgr.module.ModuleCephxKey;
 import io.spirula.mgr.module.ModuleCommandQueue;
+import io.spirula.rbd.internal.ImageSpec;
 import io.spirula.rbd.internal.RbdPoolNamespace;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,7 @@ public final class RbdModuleConnection {
                 return;
             }
             Supplier<CompletableFuture<CommandHandlerResult>> work = () -> CompletableFuture.completedFuture(call)
-                    .thenCompose(c -> command.apply(c, spec -> allowed.test(spec.capsArguments())))
+                    .thenCompose(c -> command.apply(c, spec -> allowed.test(ImageArguments.forCaps(spec))))
                     .exceptionally(error -> {
                         CommandException refusal = RbdTaskQueue.refusal(error);
                         return CommandHandlerResult.refused(refusal.errno(), CommandInvocation.shown(refusal.text()));

@@ -14,6 +14,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.progress.ProgressTracker;
+import io.spirula.rbd.internal.ImageSpec;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -70,8 +71,8 @@ public final class RbdTaskCommands {
 
     private CompletableFuture<CommandHandlerResult> add(
             String text, ImageTask.Action action, Predicate<ImageSpec> allowed) {
-        ImageSpec spec = ImageSpec.parse(text, config.get(RBD_DEFAULT_POOL));
-        spec.authorize(allowed);
+        ImageSpec spec = ImageArguments.parse(text, config.get(RBD_DEFAULT_POOL));
+        ImageArguments.authorize(spec, allowed);
         refuseIf(
                 cluster.osdMap().poolId(spec.pool()) < 0,
                 Errno.ENOENT,

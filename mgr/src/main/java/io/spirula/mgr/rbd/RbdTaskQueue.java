@@ -8,6 +8,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.mgr.progress.ProgressTracker;
+import io.spirula.rbd.internal.ImageSpec;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

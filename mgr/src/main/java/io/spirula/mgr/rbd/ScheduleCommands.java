@@ -13,6 +13,7 @@ import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
+import io.spirula.rbd.internal.ImageSpec;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -86,7 +87,7 @@ record ScheduleCommands(
 
     private CompletableFuture<CommandHandlerResult> change(
             ResolvedLevelSpec named, Predicate<ImageSpec> allowed, UnaryOperator<RbdSchedule> how) {
-        named.spec.authorize(allowed);
+        ImageArguments.authorize(named.spec, allowed);
         return client.commit(() -> ScheduleStore.write(
                         store, kind, named.level, how.apply(ScheduleStore.latest(store, kind, named.level))))
                 .thenApply(committed -> CommandHandlerResult.text(""));
@@ -246,7 +247,7 @@ record ScheduleCommands(
             throw invalid(text, "failed to parse " + text);
         }
         ImageSpec spec = new ImageSpec(parts.getFirst(), parts.size() > 2 ? parts.get(1) : "", parts.getLast());
-        spec.authorize(allowed);
+        ImageArguments.authorize(spec, allowed);
         long pool = cluster.osdMap().poolId(spec.pool());
         if (!client.pools().containsKey(pool)) {
             throw invalid(

@@ -13,6 +13,7 @@ import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mgr.daemon.TestManager;
 import io.spirula.mon.daemon.FakeConnection;
 import io.spirula.mon.daemon.TestMonitor;
+import io.spirula.rbd.internal.ImageSpec;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.env.ManualReactor;
 import io.spirula.mgr.progress.ProgressTracker;
+import io.spirula.rbd.internal.ImageSpec;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

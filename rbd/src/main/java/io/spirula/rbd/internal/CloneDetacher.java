@@ -3,6 +3,10 @@ package io.spirula.rbd.internal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.ChildImage;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.ParentSnapshotSpec;
+import io.spirula.common.rbd.SnapshotDescription;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
@@ -42,7 +46,7 @@ final class CloneDetacher {
 
     /** Removes an image from its parent's list of clones. Does nothing if it has no parent. */
     void detach(ImageHeader child) {
-        ImageHeader.Parent link = child.parent();
+        ParentSnapshotSpec link = child.parent();
         if (link != null) {
             detach(child, link, child.isCloneOfVersion2());
         } else {
@@ -54,9 +58,9 @@ final class CloneDetacher {
      * Removes the parent from the header of a flattened image, which then no longer needs it. Its metadata names the
      * parent until {@link #finishUnlinking}, so that an interruption cannot leave the parent with a clone for ever.
      */
-    void beginUnlinking(ImageHeader child, ImageHeader.Parent link) {
+    void beginUnlinking(ImageHeader child, ParentSnapshotSpec link) {
         Encoder record = new Encoder();
-        link.encode(record);
+        record.put(ParentSnapshotSpec.CODEC, link);
         String text = record.bool(child.isCloneOfVersion2()).toBytes().hex();
         WriteOperation operation = new WriteOperation();
         operation.exec("rbd", "parent_detach", Bytes.EMPTY);
@@ -72,17 +76,15 @@ final class CloneDetacher {
         String text = child.pool().lookUp(child.header(), "metadata_get", FORMER_PARENT);
         if (!text.isEmpty()) {
             Decoder record = new Decoder(Bytes.ofHex(text));
-            detach(child, ImageHeader.Parent.decode(record), record.bool());
+            detach(child, ParentSnapshotSpec.CODEC.decode(record), record.bool());
             child.change("metadata_remove", in -> in.string(FORMER_PARENT));
         }
     }
 
-    private void detach(ImageHeader child, ImageHeader.Parent link, boolean isOfVersion2) {
+    private void detach(ImageHeader child, ParentSnapshotSpec link, boolean isOfVersion2) {
         if (!isOfVersion2) {
-            Consumer<Encoder> entry = in -> in.u64(link.pool())
-                    .string(link.image())
-                    .u64(link.snapshot())
-                    .string(child.id());
+            Consumer<Encoder> entry = in ->
+                    in.u64(link.pool()).bytes(link.image()).u64(link.snapshot()).string(child.id());
             RadosCalls.ifExists(() -> child.pool().change("rbd_children", "remove_child", entry));
             return;
         }
@@ -90,12 +92,12 @@ final class CloneDetacher {
         if (pool == null) {
             return;
         }
-        ImageHeader parent = new ImageHeader(pool, link.image());
+        ImageHeader parent = new ImageHeader(pool, link.image().utf8());
 
         RadosCalls.ifExists(() ->
-                parent.change("child_detach", in -> child.asChild().encode(in.u64(link.snapshot()))));
+                parent.change("child_detach", in -> in.u64(link.snapshot()).put(ChildImage.CODEC, child.asChild())));
 
-        ImageHeader.Snapshot snapshot = parent.snapshot(link.snapshot());
+        SnapshotDescription snapshot = parent.snapshot(link.snapshot());
         if (generation++ >= GENERATIONS_MAX) {
             return;
         }
@@ -113,15 +115,15 @@ final class CloneDetacher {
      * Removes a parent image's trashed snapshot after its last clone is gone, if that is possible now. Otherwise the
      * snapshot stays until the parent is removed.
      */
-    private void release(ImageHeader parent, ImageHeader.Snapshot snapshot) {
+    private void release(ImageHeader parent, SnapshotDescription snapshot) {
         RbdPoolNamespace data = parent.dataPool();
         if (data == null
                 || !parent.pool().mayUse(data.io())
                 || parent.hasUnknownFeatures()
-                || parent.has(ImageHeader.MIGRATING)) {
+                || parent.has(FeatureBits.MIGRATING)) {
             return;
         }
-        boolean needsLock = parent.has(ImageHeader.FAST_DIFF | ImageHeader.JOURNALING);
+        boolean needsLock = parent.has(FeatureBits.FAST_DIFF | FeatureBits.JOURNALING);
         ImageWatcherNotifier clients = new ImageWatcherNotifier(parent);
         for (int attempt = 0; attempt < LOCK_ATTEMPTS; attempt++) {
             try (ImageExclusiveLock lock = needsLock ? ImageExclusiveLock.tryTake(parent) : null) {
@@ -153,7 +155,7 @@ final class CloneDetacher {
         if (image.usesParent(snapshot) && others.stream().noneMatch(image::usesParent)) {
             detach(image);
         }
-        if (image.has(ImageHeader.FAST_DIFF)) {
+        if (image.has(FeatureBits.FAST_DIFF)) {
             long next = others.stream().filter(id -> id > snapshot).findFirst().orElse(ImageHeader.HEAD);
             mergeObjectMap(image, snapshot, next);
         }

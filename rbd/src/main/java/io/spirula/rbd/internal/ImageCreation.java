@@ -7,6 +7,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.rbd.ChildImage;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.ParentSnapshotSpec;
+import io.spirula.common.rbd.TrashEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
@@ -32,7 +36,7 @@ public record ImageCreation(RbdPoolNamespace pool, String name, ImageLayout layo
         IoCtx data = dataPool.isEmpty()
                 ? pool.io()
                 : IoCtxRuntime.inPool(pool.io(), pool.rados().poolId(dataPool));
-        if ((features & ImageHeader.OBJECT_MAP) != 0) {
+        if ((features & FeatureBits.OBJECT_MAP) != 0) {
             ObjectMap.checkSize(layout.objectCount(sizeBytes));
         }
         preparePools(data);
@@ -63,7 +67,7 @@ public record ImageCreation(RbdPoolNamespace pool, String name, ImageLayout layo
     public void createClone(ImageView parent) {
         refuseIf(parent.snapshot() == HEAD, Errno.EINVAL, "only a snapshot can be cloned");
         refuseIf(
-                !parent.has(features & ImageHeader.LAYERING),
+                !parent.has(features & FeatureBits.LAYERING),
                 Errno.EOPNOTSUPP,
                 "a clone and its parent need the feature layering");
         ImageHeader source = parent.header();
@@ -71,17 +75,17 @@ public record ImageCreation(RbdPoolNamespace pool, String name, ImageLayout layo
                 !source.pool().rados().fsid().equals(pool.rados().fsid()),
                 Errno.EXDEV,
                 "the parent is in another cluster");
-        refuseIf(parent.has(ImageHeader.NON_PRIMARY), Errno.EOPNOTSUPP, "the parent has the feature non-primary");
+        refuseIf(parent.has(FeatureBits.NON_PRIMARY), Errno.EOPNOTSUPP, "the parent has the feature non-primary");
         IoCtx io = source.pool().io();
-        var link = new ImageHeader.Parent(io.poolId(), io.namespace(), source.id(), parent.snapshot());
+        var link = new ParentSnapshotSpec(io.poolId(), io.namespace(), Bytes.of(source.id()), parent.snapshot());
         create(parent.sizeBytes(), image -> {
-            long cloneV2 = ImageHeader.OPERATION_CLONE_CHILD;
+            long cloneV2 = FeatureBits.CLONE_CHILD;
             image.change("op_features_set", in -> in.u64(cloneV2).u64(cloneV2));
             image.change("parent_attach", in -> {
-                link.encode(in);
+                in.put(ParentSnapshotSpec.CODEC, link);
                 in.u64(parent.sizeBytes()).bool(false);
             });
-            source.change("child_attach", in -> image.asChild().encode(in.u64(parent.snapshot())));
+            source.change("child_attach", in -> in.u64(parent.snapshot()).put(ChildImage.CODEC, image.asChild()));
             source.metadata()
                     .forEach((key, value) -> image.change(
                             "metadata_set", in -> in.u32(1).bytes(key).bytes(value)));
@@ -116,15 +120,15 @@ public record ImageCreation(RbdPoolNamespace pool, String name, ImageLayout layo
                 in -> in.u64(sizeBytes)
                         .u8(Integer.numberOfTrailingZeros(file.objectSize()))
                         .u64(features
-                                | (isSeparate ? ImageHeader.DATA_POOL : 0)
-                                | (isStriped ? ImageHeader.STRIPING : 0))
+                                | (isSeparate ? FeatureBits.DATA_POOL : 0)
+                                | (isStriped ? FeatureBits.STRIPING : 0))
                         .string("rbd_data." + (isSeparate ? pool.io().poolId() + "." : "") + image.id())
                         .u64(isSeparate ? dataPoolId : -1));
         if (isStriped) {
             image.change(
                     "set_stripe_unit_count", in -> in.u64(file.stripeUnit()).u64(file.stripeCount()));
         }
-        if ((features & ImageHeader.OBJECT_MAP) != 0) {
+        if ((features & FeatureBits.OBJECT_MAP) != 0) {
             ObjectMap.resize(image, layout.objectCount(sizeBytes));
         }
     }

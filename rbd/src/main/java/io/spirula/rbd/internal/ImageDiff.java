@@ -1,6 +1,8 @@
 package io.spirula.rbd.internal;
 
 import io.spirula.common.env.Futures;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.ObjectStates;
 import io.spirula.rbd.internal.ImageLayout.ObjectExtent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,12 +53,12 @@ public final class ImageDiff {
 
     /** Returns the size of all objects that have been created or changed, as if they had no holes. */
     public long changedObjectBytes() {
-        ObjectMap fastDiff = to.has(ImageHeader.FAST_DIFF) && to.flags() == 0 ? toMap : null;
+        ObjectMap fastDiff = to.has(FeatureBits.FAST_DIFF) && to.flags() == 0 ? toMap : null;
         AtomicLong total = new AtomicLong();
         try (RequestWindow queries = new RequestWindow(to.data(), 0)) {
             to.layout().forEachExtent(0, to.sizeBytes(), extent -> {
                 if (fastDiff != null) {
-                    total.addAndGet(fastDiff.state(extent.object()) == ObjectMap.EXISTS ? extent.length() : 0);
+                    total.addAndGet(fastDiff.state(extent.object()) == ObjectStates.EXISTS ? extent.length() : 0);
                 } else {
                     queries.add(() -> versions(extent.object()).thenAccept(versions -> {
                         int newer = versions.at(to.snapshot());

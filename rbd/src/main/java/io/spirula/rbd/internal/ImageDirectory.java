@@ -6,6 +6,8 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.TrashEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WriteOperation;
@@ -62,7 +64,7 @@ public record ImageDirectory(RbdPoolNamespace pool) {
                         ? id
                         : trash().entrySet().stream()
                                 .filter(e -> isLeaving.test(e.getValue())
-                                        && e.getValue().name().equals(name))
+                                        && e.getValue().name().utf8().equals(name))
                                 .findFirst()
                                 .orElseThrow(() -> missing(name))
                                 .getKey());
@@ -169,7 +171,7 @@ public record ImageDirectory(RbdPoolNamespace pool) {
     public Map<String, TrashEntry> trash() {
         Map<String, TrashEntry> all = new LinkedHashMap<>();
         pool.names(TrashEntry.OBJECT, "trash_list", Integer.MAX_VALUE, in -> {
-            Map<String, TrashEntry> page = in.map(Decoder::string, entry -> entry.struct(2, TrashEntry::decode));
+            Map<String, TrashEntry> page = in.map(Decoder::string, TrashEntry.CODEC::decode);
             all.putAll(page);
             return page.keySet();
         });
@@ -179,7 +181,7 @@ public record ImageDirectory(RbdPoolNamespace pool) {
     /** Moves an image to the trash, and returns its id. A repeated call completes an interrupted one. */
     public String moveToTrash(String name, Duration deferment) {
         ImageHeader image = findListedOrLeaving(name, entry -> entry.state() == TrashEntry.MOVING);
-        TrashEntry begun = TrashEntry.of(image);
+        TrashEntry begun = image.trashEntry();
         if (begun == null) {
             refuseIf(!find(name).id().equals(image.id()), Errno.EBUSY, describe(name) + " is being renamed");
         } else {
@@ -188,13 +190,15 @@ public record ImageDirectory(RbdPoolNamespace pool) {
                     Errno.EBUSY,
                     describe(name) + " is being removed or restored");
         }
-        refuseIf(image.has(ImageHeader.MIGRATING), Errno.EBUSY, describe(name) + " is being migrated");
+        refuseIf(image.has(FeatureBits.MIGRATING), Errno.EBUSY, describe(name) + " is being migrated");
         refuseIf(image.isMirrored(), Errno.EOPNOTSUPP, describe(name) + " is mirrored");
         refuseIf(image.isInGroup(), Errno.EMLINK, describe(name) + " is in a group");
         Instant now = pool.clock().now();
-        TrashEntry entry = new TrashEntry(TrashEntry.SOURCE_USER, name, now, now.plus(deferment), TrashEntry.MOVING);
+        TrashEntry entry =
+                new TrashEntry(TrashEntry.SOURCE_USER, Bytes.of(name), now, now.plus(deferment), TrashEntry.MOVING);
         if (begun == null) {
-            pool.change(TrashEntry.OBJECT, "trash_add", in -> entry.encode(in.string(image.id())));
+            pool.change(
+                    TrashEntry.OBJECT, "trash_add", in -> in.string(image.id()).put(TrashEntry.CODEC, entry));
         }
         if (!image.name().isEmpty()) {
             removeName(image, name);
@@ -203,7 +207,7 @@ public record ImageDirectory(RbdPoolNamespace pool) {
         pool.notifyWatchers(
                 TrashEntry.OBJECT,
                 1,
-                out -> entry.encode(out.u32(IMAGE_ADDED).string(image.id())),
+                out -> out.u32(IMAGE_ADDED).string(image.id()).put(TrashEntry.CODEC, entry),
                 RbdPoolNamespace.NOTIFY_TIMEOUT);
         return image.id();
     }
@@ -211,7 +215,7 @@ public record ImageDirectory(RbdPoolNamespace pool) {
     /** Takes an image out of the trash. A repeated call completes an interrupted one. */
     public void restore(String id, String name) {
         ImageHeader image = new ImageHeader(pool, id);
-        TrashEntry entry = TrashEntry.of(image);
+        TrashEntry entry = image.trashEntry();
         if (entry == null) {
             throw RadosException.of(Errno.ENOENT, "image id '" + id + "' in the trash");
         }

@@ -5,11 +5,15 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.maps.pool.SnapContext;
 import io.spirula.common.pg.NotifyReplies;
+import io.spirula.common.rbd.ChildImage;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.ParentSnapshotSpec;
+import io.spirula.common.rbd.SnapshotDescription;
+import io.spirula.common.rbd.TrashEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.internal.RadosCalls;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The header of an rbd image of format 2. Each method reads it anew, because other clients may change it. */
 public record ImageHeader(RbdPoolNamespace pool, String id) {
     /** The snapshot id of the image's head. Ceph: CEPH_NOSNAP. */
-    public static final long HEAD = -2;
+    public static final long HEAD = SnapshotDescription.HEAD;
 
     /** The name of the lock on a header or an object map. Ceph: RBD_LOCK_NAME. */
     public static final String LOCK = "rbd_lock";
@@ -29,94 +33,17 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
     private static final int METADATA_A_PAGE = 64;
     private static final long METADATA_BYTES_MAX = 16 << 20;
 
-    public static final long LAYERING = 1;
-    static final long STRIPING = 1 << 1;
-    static final long EXCLUSIVE_LOCK = 1 << 2;
-    static final long OBJECT_MAP = 1 << 3;
-    static final long FAST_DIFF = 1 << 4;
-    static final long DEEP_FLATTEN = 1 << 5;
-    static final long JOURNALING = 1 << 6;
-    static final long DATA_POOL = 1 << 7;
-    static final long OPERATIONS = 1 << 8;
-    static final long MIGRATING = 1 << 9;
-    public static final long NON_PRIMARY = 1 << 10;
-    static final long DIRTY_CACHE = 1 << 11;
-    static final long KNOWN_FEATURES = (1 << 12) - 1;
-
-    static final long OPERATION_CLONE_CHILD = 1 << 1;
-    static final long KNOWN_OPERATIONS = (1 << 4) - 1;
-
     static final long FLAG_OBJECT_MAP_INVALID = 1;
     static final long FLAG_FAST_DIFF_INVALID = 1 << 1;
 
-    /**
-     * A snapshot of an rbd image. Ceph: cls::rbd::SnapshotInfo.
-     *
-     * @param namespace the encoded namespace, which says what the snapshot is for
-     * @param children the number of its clone v2 children
-     */
-    public record Snapshot(long id, Bytes namespace, Bytes name, long sizeBytes, Instant created, long children) {
-        private static final int USER = 0;
-        private static final int TRASH = 2;
-        static final Bytes USER_NAMESPACE =
-                new Encoder().struct(1, 1, out -> out.u32(USER)).toBytes();
-
-        private static Snapshot decode(Decoder in) {
-            long id = in.u64();
-            Bytes namespace = in.structBytes();
-            Bytes name = in.name();
-            return new Snapshot(id, namespace, name, in.u64(), in.time(), in.u32());
-        }
-
-        /**
-         * Returns whether the snapshot is no longer needed: a user has deleted it while it had clones, and now its last
-         * clone is gone, too.
-         */
-        public boolean isLeftOver() {
-            return children == 0 && type() == TRASH;
-        }
-
-        public boolean isOfUser() {
-            return type() == USER;
-        }
-
-        /** Returns the type of the snapshot namespace, such as user, trash or mirror. */
-        int type() {
-            return new Decoder(namespace).struct(1, (in, version) -> in.i32());
-        }
-    }
-
-    /** The snapshot from which an image was cloned. Ceph: cls::rbd::ParentImageSpec. */
-    public record Parent(long pool, Bytes namespace, String image, long snapshot) {
-        static Parent decode(Decoder from) {
-            return from.struct(1, (in, version) -> new Parent(in.u64(), in.name(), in.string(), in.u64()));
-        }
-
-        void encode(Encoder to) {
-            to.struct(1, 1, out -> out.u64(pool).bytes(namespace).string(image).u64(snapshot));
-        }
-    }
-
-    /** A clone, as the header of its parent lists it. Ceph: cls::rbd::ChildImageSpec. */
-    public record Child(long pool, String image, Bytes namespace) {
-        static Child decode(Decoder from) {
-            return from.struct(
-                    2, (in, version) -> new Child(in.u64(), in.string(), version >= 2 ? in.name() : Bytes.EMPTY));
-        }
-
-        void encode(Encoder to) {
-            to.struct(2, 1, out -> out.u64(pool).string(image).bytes(namespace));
-        }
-    }
-
-    Child asChild() {
-        return new Child(pool.io().poolId(), id, pool.io().namespace());
+    ChildImage asChild() {
+        return new ChildImage(pool.io().poolId(), pool.io().namespace(), Bytes.of(id));
     }
 
     /** Returns the clones v2 of a snapshot. */
-    public List<Child> children(long snapshot) {
+    public List<ChildImage> children(long snapshot) {
         Decoder all = pool.find(header(), "children_list", in -> in.u64(snapshot));
-        return all == null ? List.of() : all.list(Child::decode);
+        return all == null ? List.of() : all.list(ChildImage.CODEC::decode);
     }
 
     /** Returns the image as messages show it: by its name, or else by its id. */
@@ -126,9 +53,9 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
     }
 
     /** Returns a snapshot that a user has taken. Fails with ENOENT if there is none of that name. */
-    public Snapshot userSnapshot(String name) {
+    public SnapshotDescription userSnapshot(String name) {
         return snapshots().stream()
-                .filter(snapshot -> snapshot.isOfUser() && snapshot.name.equals(Bytes.of(name)))
+                .filter(snapshot -> snapshot.isOfUser() && snapshot.name().equals(Bytes.of(name)))
                 .findFirst()
                 .orElseThrow(() -> RadosException.of(Errno.ENOENT, describe() + " has no snapshot '" + name + "'"));
     }
@@ -173,7 +100,13 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
     }
 
     boolean hasUnknownFeatures() {
-        return has(~KNOWN_FEATURES) || (query("op_features_get").u64() & ~KNOWN_OPERATIONS) != 0;
+        return has(~FeatureBits.ALL) || (query("op_features_get").u64() & ~FeatureBits.ALL_OPERATIONS) != 0;
+    }
+
+    /** Returns the image's entry in the trash, or null if it is not there. */
+    public @Nullable TrashEntry trashEntry() {
+        Decoder entry = pool.find(TrashEntry.OBJECT, "trash_get", in -> in.string(id));
+        return entry == null ? null : entry.get(TrashEntry.CODEC);
     }
 
     public boolean isMirrored() {
@@ -203,13 +136,13 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
     }
 
     /** Returns the snapshots, the oldest first. */
-    public List<Snapshot> snapshots() {
-        List<Snapshot> all = new ArrayList<>();
+    public List<SnapshotDescription> snapshots() {
+        List<SnapshotDescription> all = new ArrayList<>();
         long bytes = 0;
         for (long number : snapshotIds()) {
-            Snapshot snapshot = snapshot(number);
+            SnapshotDescription snapshot = snapshot(number);
             if (snapshot != null) {
-                bytes += snapshot.name.size() + snapshot.namespace.size();
+                bytes += snapshot.name().size() + snapshot.namespace().size();
                 all.add(snapshot);
             }
             if (bytes > SNAPSHOTS_BYTES_MAX) {
@@ -219,13 +152,13 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
         return all;
     }
 
-    public @Nullable Snapshot snapshot(long snapshot) {
-        return RadosCalls.orNull(() -> query("snapshot_get", snapshot).struct(1, (in, version) -> Snapshot.decode(in)));
+    public @Nullable SnapshotDescription snapshot(long snapshot) {
+        return RadosCalls.orNull(() -> query("snapshot_get", snapshot).get(SnapshotDescription.CODEC));
     }
 
     /** Returns the parent of the image or of any of its snapshots, or null. */
-    public @Nullable Parent parent() {
-        Parent parent = Parent.decode(query("parent_get"));
+    public @Nullable ParentSnapshotSpec parent() {
+        ParentSnapshotSpec parent = ParentSnapshotSpec.CODEC.decode(query("parent_get"));
         return parent.pool() < 0 ? null : parent;
     }
 
@@ -238,7 +171,7 @@ public record ImageHeader(RbdPoolNamespace pool, String id) {
      * {@code rbd_children}.
      */
     boolean isCloneOfVersion2() {
-        return (query("op_features_get").u64() & OPERATION_CLONE_CHILD) != 0;
+        return (query("op_features_get").u64() & FeatureBits.CLONE_CHILD) != 0;
     }
 
     /**

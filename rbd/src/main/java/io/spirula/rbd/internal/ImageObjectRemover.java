@@ -3,6 +3,7 @@ package io.spirula.rbd.internal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.rbd.FeatureBits;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
@@ -84,7 +85,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
      */
     private Supplier<LongStream> candidates(ImageHeader image, RbdPoolNamespace data, String prefix) {
         long count = objectCount(image);
-        ObjectMap map = image.has(ImageHeader.OBJECT_MAP) && image.hasValidObjectMap(ImageHeader.HEAD)
+        ObjectMap map = image.has(FeatureBits.OBJECT_MAP) && image.hasValidObjectMap(ImageHeader.HEAD)
                 ? ObjectMap.load(image, ImageHeader.HEAD, count)
                 : null;
         if (map != null) {
@@ -118,7 +119,7 @@ record ImageObjectRemover(BooleanSupplier canceled) {
         int order = size.u8();
         long bytes = size.u64();
         long objects = bytes == 0 ? 0 : ((bytes - 1) >>> order) + 1;
-        long set = image.has(ImageHeader.STRIPING)
+        long set = image.has(FeatureBits.STRIPING)
                 ? image.query("get_stripe_unit_count").skip(8).u64()
                 : 1;
         return Math.ceilDiv(objects, set) * set;

@@ -4,6 +4,9 @@ import static io.spirula.librados.internal.RadosCalls.refuseIf;
 import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.ParentSnapshotSpec;
+import io.spirula.common.rbd.SnapshotNamespace;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.call.Interrupts;
 import java.nio.ByteBuffer;
@@ -42,7 +45,7 @@ public record ImageOperations(OpenImage open) {
     private void resize(ImageWriter writer, long sizeBytes, DoubleConsumer progress) {
         long count = writer.view.layout().objectCount(sizeBytes);
         boolean shrinks = sizeBytes < writer.view.sizeBytes();
-        if (writer.view.has(ImageHeader.OBJECT_MAP)) {
+        if (writer.view.has(FeatureBits.OBJECT_MAP)) {
             ObjectMap.checkSize(count);
         }
         if (shrinks) {
@@ -53,7 +56,7 @@ public record ImageOperations(OpenImage open) {
         open.header.change("set_size", in -> in.u64(sizeBytes));
         if (shrinks && writer.hasObjectMap()) {
             ObjectMap.resize(open.header, count);
-        } else if (!writer.hasObjectMap() && writer.view.has(ImageHeader.OBJECT_MAP)) {
+        } else if (!writer.hasObjectMap() && writer.view.has(FeatureBits.OBJECT_MAP)) {
             ObjectMap.replaceInvalid(open.header, count);
         }
     }
@@ -64,7 +67,7 @@ public record ImageOperations(OpenImage open) {
         ImageHeader image = open.header;
         new ImageWatcherNotifier(image).whileQuiesced(() -> {
             open.changeHeader(writer -> new ImageSnapshots(image)
-                    .add(image.existingDataPool(), id -> Bytes.of(name), ImageHeader.Snapshot.USER_NAMESPACE));
+                    .add(image.existingDataPool(), id -> Bytes.of(name), new SnapshotNamespace.User().toBytes()));
             return 0;
         });
     }
@@ -96,9 +99,9 @@ public record ImageOperations(OpenImage open) {
         ImageHeader image = open.header;
         open.changeHeader(writer -> {
             CloneDetacher clones = detacher();
-            ImageHeader.Parent link = image.usesParent(HEAD) ? image.parent() : null;
+            ParentSnapshotSpec link = image.usesParent(HEAD) ? image.parent() : null;
             if (link != null
-                    && (writer.view.has(ImageHeader.DEEP_FLATTEN)
+                    && (writer.view.has(FeatureBits.DEEP_FLATTEN)
                             || image.snapshotIds().isEmpty())) {
                 clones.beginUnlinking(image, link);
             } else if (link != null) {

@@ -5,6 +5,9 @@ import static io.spirula.librados.internal.RadosCalls.refuseIf;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.pg.ListWatchersResponse;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.SnapshotDescription;
+import io.spirula.common.rbd.TrashEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import java.time.Instant;
@@ -44,7 +47,7 @@ public final class ImageRemoval {
      * @throws RadosException if the image cannot be removed, for example because it has snapshots or watchers
      */
     public boolean removeNamed(ImageHeader image, String name, DoubleConsumer progress) {
-        TrashEntry entry = TrashEntry.of(image);
+        TrashEntry entry = image.trashEntry();
         if (entry == null ? !image.name().equals(name) : entry.source() != TrashEntry.SOURCE_REMOVING) {
             return false;
         }
@@ -58,7 +61,7 @@ public final class ImageRemoval {
      * @throws RadosException if the image cannot be removed, for example because its deferment has not ended
      */
     public boolean removeTrashed(ImageHeader image, DoubleConsumer progress) {
-        TrashEntry entry = TrashEntry.of(image);
+        TrashEntry entry = image.trashEntry();
         if (entry == null) {
             return false;
         }
@@ -106,14 +109,14 @@ public final class ImageRemoval {
 
     /** Returns whether an image has to stay for now by its user's choice: for its deferment, or for its clones. */
     public boolean isPostponed(ImageHeader image) {
-        TrashEntry entry = TrashEntry.of(image);
+        TrashEntry entry = image.trashEntry();
         return entry != null
                 && (clock.now().isBefore(entry.keptUntil())
                         || image.exists() && image.snapshots().stream().anyMatch(snapshot -> snapshot.children() > 0));
     }
 
     private void removeLeftOver(ImageHeader image, long id) {
-        ImageHeader.Snapshot snapshot = image.snapshot(id);
+        SnapshotDescription snapshot = image.snapshot(id);
         if (snapshot != null) {
             refuseIf(!snapshot.isLeftOver(), Errno.ENOTEMPTY, "it got a snapshot while it was being removed");
             clones.removeSnapshot(image, image.existingDataPool(), id);
@@ -126,7 +129,7 @@ public final class ImageRemoval {
      */
     private static @Nullable ImageExclusiveLock lock(ImageHeader image) {
         checkHeader(image);
-        if (!image.has(ImageHeader.EXCLUSIVE_LOCK)) {
+        if (!image.has(FeatureBits.EXCLUSIVE_LOCK)) {
             return null;
         }
         String held = "another client holds its lock";
@@ -139,10 +142,10 @@ public final class ImageRemoval {
 
     private static void checkHeader(ImageHeader image) {
         refuseIf(image.hasUnknownFeatures(), Errno.EROFS, "it has unknown features");
-        refuseIf(image.has(ImageHeader.MIGRATING), Errno.EBUSY, "it is being migrated");
+        refuseIf(image.has(FeatureBits.MIGRATING), Errno.EBUSY, "it is being migrated");
         refuseIf(image.isMirrored(), Errno.EOPNOTSUPP, "it is mirrored");
         for (long id : image.snapshotIds()) {
-            ImageHeader.Snapshot snapshot = image.snapshot(id);
+            SnapshotDescription snapshot = image.snapshot(id);
             refuseIf(snapshot != null && !snapshot.isLeftOver(), Errno.ENOTEMPTY, "it has snapshots or clones");
         }
         refuseIf(image.isInGroup(), Errno.EMLINK, "it is in a group");
@@ -170,8 +173,9 @@ public final class ImageRemoval {
         RbdPoolNamespace pool = image.pool();
         if (begun == null) {
             Instant now = clock.now();
-            TrashEntry entry = new TrashEntry(TrashEntry.SOURCE_REMOVING, name, now, now, TrashEntry.MOVING);
-            pool.change(TrashEntry.OBJECT, "trash_add", in -> entry.encode(in.string(image.id())));
+            TrashEntry entry = new TrashEntry(TrashEntry.SOURCE_REMOVING, Bytes.of(name), now, now, TrashEntry.MOVING);
+            pool.change(
+                    TrashEntry.OBJECT, "trash_add", in -> in.string(image.id()).put(TrashEntry.CODEC, entry));
         }
         String current = image.name();
         if (current.equals(name)) {
@@ -197,7 +201,7 @@ public final class ImageRemoval {
      * the rbd trash only for its clones.
      */
     private void removeUnusedParent(ImageHeader parent) {
-        TrashEntry entry = TrashEntry.of(parent);
+        TrashEntry entry = parent.trashEntry();
         if (entry != null && entry.source() == TrashEntry.SOURCE_PARENT) {
             try {
                 removeTrashed(parent, done -> {});

@@ -5,6 +5,8 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.SnapshotDescription;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.IoCtx;
@@ -30,7 +32,7 @@ public record ImageSnapshots(ImageHeader image) {
     long add(RbdPoolNamespace data, LongFunction<Bytes> name, Bytes namespace) {
         RbdPoolNamespace pool = image.pool();
         long id = data.io().createSelfManagedSnapshot();
-        boolean isMapped = image.has(ImageHeader.OBJECT_MAP);
+        boolean isMapped = image.has(FeatureBits.OBJECT_MAP);
         Decoder map = isMapped ? ObjectMap.loadEncoded(image, HEAD) : null;
         if (map != null) {
             pool.change(image.objectMap(id), "object_map_save", in -> in.raw(map.rest()));
@@ -46,7 +48,7 @@ public record ImageSnapshots(ImageHeader image) {
             }
             throw e;
         }
-        if (map != null && image.has(ImageHeader.FAST_DIFF)) {
+        if (map != null && image.has(FeatureBits.FAST_DIFF)) {
             pool.change(image.objectMap(HEAD), "object_map_snap_add", RbdPoolNamespace.NO_INPUT);
         } else if (map == null && isMapped) {
             image.invalidateObjectMap(id);
@@ -62,7 +64,7 @@ public record ImageSnapshots(ImageHeader image) {
         long id = image.userSnapshot(name).id();
         refuseIf(isProtected(id), Errno.EBUSY, "snapshot '" + name + "' is protected");
         image.change("snapshot_trash_add", in -> in.u64(id));
-        for (ImageHeader.Snapshot snapshot : image.snapshots()) {
+        for (SnapshotDescription snapshot : image.snapshots()) {
             if (snapshot.isLeftOver()) {
                 clones.removeSnapshot(image, image.existingDataPool(), snapshot.id());
             }
@@ -74,7 +76,7 @@ public record ImageSnapshots(ImageHeader image) {
     }
 
     public void protect(String name) {
-        refuseIf(!image.has(ImageHeader.LAYERING), Errno.EOPNOTSUPP, "protection needs the feature layering");
+        refuseIf(!image.has(FeatureBits.LAYERING), Errno.EOPNOTSUPP, "protection needs the feature layering");
         setProtection(image.userSnapshot(name).id(), PROTECTED);
     }
 

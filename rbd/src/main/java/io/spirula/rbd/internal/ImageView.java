@@ -7,6 +7,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.env.Futures;
 import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.ParentSnapshotSpec;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ClusterAccess;
@@ -64,9 +66,8 @@ public record ImageView(
             "non-primary",
             "dirty-cache");
 
-    private static final long UNREADABLE =
-            ImageHeader.MIGRATING | ImageHeader.DIRTY_CACHE | ~ImageHeader.KNOWN_FEATURES;
-    private static final long UNWRITABLE = ImageHeader.JOURNALING | ImageHeader.NON_PRIMARY;
+    private static final long UNREADABLE = FeatureBits.MIGRATING | FeatureBits.DIRTY_CACHE | ~FeatureBits.ALL;
+    private static final long UNWRITABLE = FeatureBits.JOURNALING | FeatureBits.NON_PRIMARY;
     private static final int ANCESTORS_MAX = 64;
     private static final int NAME_LENGTH_MAX = 256;
 
@@ -136,7 +137,7 @@ public record ImageView(
         long overlapBytes = overlap.bool() ? Math.clamp(overlap.u64(), 0, sizeBytes) : 0;
         ImageView parent = overlapBytes == 0
                 ? null
-                : loadParent(image, ImageHeader.Parent.decode(answer.apply("parent_get")), generation + 1);
+                : loadParent(image, ParentSnapshotSpec.CODEC.decode(answer.apply("parent_get")), generation + 1);
         return new ImageView(
                 image,
                 snapshot,
@@ -153,19 +154,19 @@ public record ImageView(
 
     private static ImageLayout layout(ImageHeader image, int order, long features) {
         long objectSize = 1L << Math.min(order, Integer.SIZE);
-        Decoder striping = (features & ImageHeader.STRIPING) == 0 ? null : image.query("get_stripe_unit_count");
+        Decoder striping = (features & FeatureBits.STRIPING) == 0 ? null : image.query("get_stripe_unit_count");
         long unit = striping == null ? objectSize : striping.u64();
         long count = striping == null ? 1 : striping.u64();
         refuseIf(!ImageLayout.isValid(objectSize, unit, count), Errno.EOPNOTSUPP, ImageLayout.LIMITS);
         return ImageLayout.of((int) objectSize, (int) unit, (int) count);
     }
 
-    private static ImageView loadParent(ImageHeader child, ImageHeader.Parent link, int generation) {
+    private static ImageView loadParent(ImageHeader child, ParentSnapshotSpec link, int generation) {
         RbdPoolNamespace pool = child.pool().other(link.pool(), link.namespace());
         if (pool == null) {
             throw RadosException.of(Errno.ENODEV, "the pool of the parent of " + child.describe() + " does not exist");
         }
-        ImageHeader parent = new ImageHeader(pool, link.image());
+        ImageHeader parent = new ImageHeader(pool, link.image().utf8());
         IoCtx own = child.pool().io();
         if (pool.isManager()
                 && (link.pool() != own.poolId() || !link.namespace().equals(own.namespace()))) {
@@ -190,8 +191,8 @@ public record ImageView(
     /** Fails with EOPNOTSUPP if the image has a feature whose rules this library's writes would break. */
     public void checkWritable() {
         refuseFeatures(header, features & UNWRITABLE, "write");
-        if (has(ImageHeader.OPERATIONS) && header.hasUnknownFeatures()) {
-            refuseFeatures(header, ImageHeader.OPERATIONS, "write");
+        if (has(FeatureBits.OPERATIONS) && header.hasUnknownFeatures()) {
+            refuseFeatures(header, FeatureBits.OPERATIONS, "write");
         }
         if (hasValidObjectMap()) {
             ObjectMap.checkSize(objectCount());
@@ -222,7 +223,7 @@ public record ImageView(
     }
 
     boolean hasValidObjectMap() {
-        return has(ImageHeader.OBJECT_MAP) && (flags & ImageHeader.FLAG_OBJECT_MAP_INVALID) == 0;
+        return has(FeatureBits.OBJECT_MAP) && (flags & ImageHeader.FLAG_OBJECT_MAP_INVALID) == 0;
     }
 
     /** Returns the object map, or null if the image has no valid one. */

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.NotifyReplies;
+import io.spirula.common.rbd.SnapshotDescription;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtxRuntime;
 import io.spirula.librados.RadosException;
@@ -52,7 +53,7 @@ public record ImageWatcherNotifier(ImageHeader image) {
     }
 
     /** Asks the owner of the exclusive lock to remove a snapshot. Returns its negative errno, or 0. */
-    int removeSnapshot(ImageHeader.Snapshot snapshot) {
+    int removeSnapshot(SnapshotDescription snapshot) {
         return firstError(image.notifyWatchers(
                 SNAP_REMOVE, out -> out.bytes(snapshot.name()).raw(snapshot.namespace())));
     }

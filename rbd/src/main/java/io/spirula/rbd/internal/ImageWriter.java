@@ -4,6 +4,8 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.ObjectStates;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.CallSeries;
@@ -155,7 +157,7 @@ final class ImageWriter {
                 }
                 return wanted == ObjectVersions.ABSENT
                         ? own.remove(object)
-                        : mark(object, ObjectMap.EXISTS)
+                        : mark(object, ObjectStates.EXISTS)
                                 .thenCompose(
                                         marked -> own.send(object, new WriteOperation().rollback(snapshot.snapshot())));
             });
@@ -181,7 +183,7 @@ final class ImageWriter {
     private CompletableFuture<Void> change(long object, boolean isWhole, UnaryOperator<WriteOperation> steps) {
         Supplier<CompletableFuture<Void>> write = () -> send(object, steps.apply(new WriteOperation()));
         boolean mayExist = mayExist(object);
-        return mark(object, ObjectMap.EXISTS).thenCompose(marked -> {
+        return mark(object, ObjectStates.EXISTS).thenCompose(marked -> {
             if (!inherits(object) || (isWhole && !hasSnapshots())) {
                 return write.get();
             }
@@ -238,27 +240,28 @@ final class ImageWriter {
     /** Marks an object as new in the oldest object map, and as unchanged in all later ones that lack it. */
     private CompletableFuture<Void> markEverywhere(long object) {
         CompletableFuture<Void> marked = CompletableFuture.allOf();
-        if (!view.has(ImageHeader.OBJECT_MAP)) {
+        if (!view.has(FeatureBits.OBJECT_MAP)) {
             return marked;
         }
-        int unchanged = view.has(ImageHeader.FAST_DIFF) ? ObjectMap.EXISTS_CLEAN : ObjectMap.EXISTS;
+        int unchanged = view.has(FeatureBits.FAST_DIFF) ? ObjectStates.EXISTS_CLEAN : ObjectStates.EXISTS;
         List<Long> snapshots = view.snapContext().snaps();
         for (long snapshot : snapshots) {
-            int state = snapshot == snapshots.getLast() ? ObjectMap.EXISTS : unchanged;
+            int state = snapshot == snapshots.getLast() ? ObjectStates.EXISTS : unchanged;
             marked = marked.thenCompose(earlier -> markInSnapshot(snapshot, object, state));
         }
         ObjectMap head = map;
         return head == null
                 ? marked
-                : marked.thenCompose(earlier ->
-                        head.update(object, ObjectMap.NONEXISTENT, hasSnapshots() ? unchanged : ObjectMap.EXISTS));
+                : marked.thenCompose(earlier -> head.update(
+                        object, ObjectStates.NONEXISTENT, hasSnapshots() ? unchanged : ObjectStates.EXISTS));
     }
 
     /**
      * Marks an object in a snapshot's map, unless the map is missing, damaged or too short. No client uses such a map.
      */
     private CompletableFuture<Void> markInSnapshot(long snapshot, long object, int state) {
-        CompletableFuture<Void> update = ObjectMap.store(view.header(), snapshot, object, ObjectMap.NONEXISTENT, state);
+        CompletableFuture<Void> update =
+                ObjectMap.store(view.header(), snapshot, object, ObjectStates.NONEXISTENT, state);
         return update.exceptionallyCompose(
                 error -> switch (RadosException.of(error).errno()) {
                     case Errno.ENOENT, Errno.EINVAL, Errno.ERANGE -> CompletableFuture.allOf();
@@ -270,10 +273,10 @@ final class ImageWriter {
         if (!mayExist(object)) {
             return CompletableFuture.allOf();
         }
-        return mark(object, ObjectMap.PENDING)
+        return mark(object, ObjectStates.PENDING)
                 .thenCompose(marked ->
                         RadosCalls.ifAbsent(send(object, new WriteOperation().remove()), CompletableFuture::allOf))
-                .thenCompose(removed -> mark(object, ObjectMap.NONEXISTENT));
+                .thenCompose(removed -> mark(object, ObjectStates.NONEXISTENT));
     }
 
     private CompletableFuture<Void> send(long object, WriteOperation operation) {

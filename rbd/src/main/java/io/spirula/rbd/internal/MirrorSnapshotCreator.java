@@ -4,6 +4,9 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.SnapshotDescription;
+import io.spirula.common.rbd.SnapshotNamespace;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.librados.RadosException;
@@ -27,13 +30,13 @@ public final class MirrorSnapshotCreator {
      * The rbd features that are not mirrored, because each site sets them implicitly. Ceph:
      * RBD_FEATURES_IMPLICIT_ENABLE.
      */
-    private static final long LOCAL_FEATURES = ImageHeader.STRIPING
-            | ImageHeader.FAST_DIFF
-            | ImageHeader.DATA_POOL
-            | ImageHeader.OPERATIONS
-            | ImageHeader.MIGRATING
-            | ImageHeader.NON_PRIMARY
-            | ImageHeader.DIRTY_CACHE;
+    private static final long LOCAL_FEATURES = FeatureBits.STRIPING
+            | FeatureBits.FAST_DIFF
+            | FeatureBits.DATA_POOL
+            | FeatureBits.OPERATIONS
+            | FeatureBits.MIGRATING
+            | FeatureBits.NON_PRIMARY
+            | FeatureBits.DIRTY_CACHE;
 
     private static final int ATTEMPTS = 10;
 
@@ -74,7 +77,7 @@ public final class MirrorSnapshotCreator {
             if (peers.isEmpty()) {
                 throw RadosException.of(Errno.EINVAL, "its pool has no peer to send to");
             }
-            boolean needsLock = image.has(ImageHeader.EXCLUSIVE_LOCK);
+            boolean needsLock = image.has(FeatureBits.EXCLUSIVE_LOCK);
             try (ImageExclusiveLock lock = needsLock ? ImageExclusiveLock.tryTake(image) : null) {
                 if (lock != null || !needsLock) {
                     takeHere(kept);
@@ -95,7 +98,8 @@ public final class MirrorSnapshotCreator {
      */
     private boolean takeByHolder(int kept) {
         Bytes name = Bytes.of(prefix + Uuid.random(pool.random()));
-        int result = clients.createSnapshot(name, MirrorSnapshotNamespace.fresh(peers));
+        int result = clients.createSnapshot(
+                name, SnapshotNamespace.Mirror.ofPrimary(peers).toBytes());
         if (NamespaceMirrorSettings.mirrorSnapshots(image).stream()
                 .anyMatch(m -> m.complete() && m.snapshot().name().equals(name))) {
             obsolete(kept).forEach(clients::removeSnapshot);
@@ -114,7 +118,7 @@ public final class MirrorSnapshotCreator {
             return;
         }
         if (image.hasUnknownFeatures()
-                || image.has(ImageHeader.JOURNALING | ImageHeader.DIRTY_CACHE | ImageHeader.MIGRATING)) {
+                || image.has(FeatureBits.JOURNALING | FeatureBits.DIRTY_CACHE | FeatureBits.MIGRATING)) {
             throw RadosException.of(
                     Errno.EOPNOTSUPP, "it has a journal, a dirty cache or a migration, and no client holds its lock");
         }
@@ -128,7 +132,7 @@ public final class MirrorSnapshotCreator {
                 "mirror_image_snapshot_set_copy_progress",
                 in -> in.u64(id).bool(true).u64(0));
         clients.headerChanged();
-        for (ImageHeader.Snapshot old : obsolete(kept)) {
+        for (SnapshotDescription old : obsolete(kept)) {
             if (data.io().poolId() == pool.io().poolId() || old.name().equals(signedName(data, old.id()))) {
                 for (int part = 0; image.hasObject(stateObject(old.id(), part)); part++) {
                     pool.remove(stateObject(old.id(), part));
@@ -145,7 +149,10 @@ public final class MirrorSnapshotCreator {
      */
     private long add(RbdPoolNamespace data) {
         long id = new ImageSnapshots(image)
-                .add(data, number -> signedName(data, number), MirrorSnapshotNamespace.fresh(peers));
+                .add(
+                        data,
+                        number -> signedName(data, number),
+                        SnapshotNamespace.Mirror.ofPrimary(peers).toBytes());
         // Writers without a lock must know the snapshot before it is complete and a peer copies it.
         clients.headerChanged();
         return id;
@@ -166,9 +173,8 @@ public final class MirrorSnapshotCreator {
      * Ceph: ImageStateHeader, ImageState.
      */
     private Bytes state() {
-        List<ImageHeader.Snapshot> ofUser = image.snapshots().stream()
-                .filter(ImageHeader.Snapshot::isOfUser)
-                .toList();
+        List<SnapshotDescription> ofUser =
+                image.snapshots().stream().filter(SnapshotDescription::isOfUser).toList();
         Consumer<Encoder> state = out -> out.string(image.name())
                 .u64(image.query("get_features", ImageHeader.HEAD).u64() & ~LOCAL_FEATURES)
                 .u64(image.query("snapshot_get_limit").u64())
@@ -177,7 +183,7 @@ public final class MirrorSnapshotCreator {
         return new Encoder().struct(1, 1, out -> out.u32(1)).struct(1, 1, state).toBytes();
     }
 
-    private void encodeState(ImageHeader.Snapshot snapshot, Encoder out) {
+    private void encodeState(SnapshotDescription snapshot, Encoder out) {
         int protection = image.query("get_protection_status", snapshot.id()).u8();
         out.u64(snapshot.id());
         out.struct(1, 1, o -> o.raw(snapshot.namespace()).bytes(snapshot.name()).u8(protection));
@@ -188,12 +194,12 @@ public final class MirrorSnapshotCreator {
      * incomplete snapshots and from snapshots beyond the limit {@code kept}. A peer stays linked to the newest
      * snapshot, and to its oldest ones because it may be syncing them.
      */
-    private List<ImageHeader.Snapshot> obsolete(int kept) {
-        List<MirrorSnapshotNamespace> marks = NamespaceMirrorSettings.mirrorSnapshots(image);
-        List<MirrorSnapshotNamespace> older = marks.subList(0, Math.max(0, marks.size() - 1));
+    private List<SnapshotDescription> obsolete(int kept) {
+        List<MirrorSnapshot> marks = NamespaceMirrorSettings.mirrorSnapshots(image);
+        List<MirrorSnapshot> older = marks.subList(0, Math.max(0, marks.size() - 1));
         for (String peer : peers) {
             int waiting = 0;
-            for (MirrorSnapshotNamespace mark : older) {
+            for (MirrorSnapshot mark : older) {
                 if (!mark.isPrimary()) {
                     waiting = 0; // Only the snapshots since the last promotion count.
                 } else if (mark.peers().contains(peer) && (!mark.complete() || ++waiting >= kept)) {
@@ -206,10 +212,10 @@ public final class MirrorSnapshotCreator {
         return older.stream()
                 .map(mark -> image.snapshot(mark.snapshot().id()))
                 .filter(Objects::nonNull)
-                .map(MirrorSnapshotNamespace::of)
+                .map(MirrorSnapshot::of)
                 .filter(Objects::nonNull)
                 .filter(mark -> mark.peers().isEmpty() && mark.snapshot().children() == 0)
-                .map(MirrorSnapshotNamespace::snapshot)
+                .map(MirrorSnapshot::snapshot)
                 .toList();
     }
 }

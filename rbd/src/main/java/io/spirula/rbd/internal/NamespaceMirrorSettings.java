@@ -1,6 +1,8 @@
 package io.spirula.rbd.internal;
 
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.rbd.MirrorImage;
+import io.spirula.common.rbd.MirrorPeer;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 public record NamespaceMirrorSettings(RbdPoolNamespace pool) {
     private static final String OBJECT = "rbd_mirroring";
     private static final int MODE_IMAGE = 1;
-    private static final int ENABLED = 1;
-    private static final int BY_SNAPSHOTS = 1;
-    private static final int RECEIVE_ONLY = 0;
 
     /** Returns whether the mirror mode is {@code image}, in which mirroring is enabled per image. */
     public boolean isByImage() {
@@ -33,40 +32,28 @@ public record NamespaceMirrorSettings(RbdPoolNamespace pool) {
 
     /** Returns an image's global mirror id, or null unless snapshot-based mirroring is enabled for it. */
     public @Nullable String globalId(String image) {
-        record Entry(String globalId, int state, int mode) {}
         Decoder found = pool.find(OBJECT, "mirror_image_get", in -> in.string(image));
-        Entry entry = found == null
-                ? null
-                : found.struct(2, (in, version) -> new Entry(in.string(), in.u8(), version >= 2 ? in.u8() : 0));
-        return entry != null && entry.state == ENABLED && entry.mode == BY_SNAPSHOTS ? entry.globalId : null;
+        MirrorImage entry = found == null ? null : found.get(MirrorImage.CODEC);
+        return entry != null && entry.state() == MirrorImage.ENABLED && entry.mode() == MirrorImage.BY_SNAPSHOTS
+                ? entry.globalId().utf8()
+                : null;
     }
 
     /** Returns the ids of the peers that images are sent to. Only a pool's default namespace has peers. */
     public List<String> receivers() {
         Decoder found = pool.find(OBJECT, "mirror_peer_list", RbdPoolNamespace.NO_INPUT);
-        List<Peer> peers = found == null ? List.of() : found.list(in -> in.struct(2, Peer::decode));
+        List<MirrorPeer> peers = found == null ? List.of() : found.list(MirrorPeer.CODEC::decode);
         return peers.stream()
-                .filter(peer -> peer.direction != RECEIVE_ONLY)
-                .map(Peer::id)
+                .filter(peer -> peer.direction() != MirrorPeer.RECEIVE)
+                .map(peer -> peer.uuid().utf8())
                 .sorted()
                 .toList();
     }
 
-    private record Peer(String id, int direction) {
-        static Peer decode(Decoder in, int version) {
-            String id = in.string();
-            // The names of the site and of the client, and a pool, come before the direction.
-            in.name();
-            in.name();
-            in.skip(8);
-            return new Peer(id, version >= 2 ? in.u8() : -1);
-        }
-    }
-
     /** Returns an image's mirror snapshots, the oldest first. */
-    static List<MirrorSnapshotNamespace> mirrorSnapshots(ImageHeader image) {
+    static List<MirrorSnapshot> mirrorSnapshots(ImageHeader image) {
         return image.snapshots().stream()
-                .map(MirrorSnapshotNamespace::of)
+                .map(MirrorSnapshot::of)
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -76,7 +63,7 @@ public record NamespaceMirrorSettings(RbdPoolNamespace pool) {
      * snapshot.
      */
     static boolean isPrimary(ImageHeader image) {
-        List<MirrorSnapshotNamespace> marks = mirrorSnapshots(image);
+        List<MirrorSnapshot> marks = mirrorSnapshots(image);
         return !marks.isEmpty() && marks.getLast().isPrimary();
     }
 }

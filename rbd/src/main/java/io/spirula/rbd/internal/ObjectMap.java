@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.LockType;
+import io.spirula.common.rbd.ObjectStates;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.IoCtxRuntime;
@@ -22,12 +23,6 @@ import org.jspecify.annotations.Nullable;
  * librbd/ObjectMap.
  */
 final class ObjectMap {
-    static final int NONEXISTENT = 0;
-    static final int EXISTS = 1;
-    /** The state of an object that is being removed. */
-    static final int PENDING = 2;
-    /** The state of an object that has not changed since the previous snapshot. Only fast-diff uses it. */
-    static final int EXISTS_CLEAN = 3;
     /** The expected state of an unconditional update. */
     static final int ANY = -1;
 
@@ -35,9 +30,9 @@ final class ObjectMap {
     static final long OBJECTS_MAX = 64L << 20;
 
     private final ImageHeader image;
-    private final byte[] states;
+    private final ObjectStates states;
 
-    private ObjectMap(ImageHeader image, byte[] states) {
+    private ObjectMap(ImageHeader image, ObjectStates states) {
         this.image = image;
         this.states = states;
     }
@@ -45,10 +40,8 @@ final class ObjectMap {
     /** Returns the states of the first {@code count} objects, or null if the map is unreadable or has fewer. */
     static @Nullable ObjectMap load(ImageHeader image, long snapshot, long count) {
         Decoder map = count > OBJECTS_MAX ? null : loadEncoded(image, snapshot);
-        if (map == null || new Decoder(map.bytes()).struct(1, (in, version) -> in.u64()) < count) {
-            return null;
-        }
-        return new ObjectMap(image, map.raw((int) Math.ceilDiv(count, 4)).toArray());
+        ObjectStates states = map == null ? null : ObjectStates.decodeFirst(map, count);
+        return states == null ? null : new ObjectMap(image, states);
     }
 
     /** Returns an encoded object map, or null if it is missing, damaged or too large. */
@@ -72,7 +65,7 @@ final class ObjectMap {
                 .change(
                         image.objectMap(HEAD),
                         "object_map_resize",
-                        in -> in.u64(count).u8(NONEXISTENT));
+                        in -> in.u64(count).u8(ObjectStates.NONEXISTENT));
     }
 
     /** Gives an invalid map of the head another size, because Linux checks that also if it does not use the map. */
@@ -82,7 +75,7 @@ final class ObjectMap {
                 .change(
                         image.objectMap(HEAD),
                         "object_map_resize",
-                        in -> in.u64(count).u8(EXISTS));
+                        in -> in.u64(count).u8(ObjectStates.EXISTS));
     }
 
     /** Locks the map of the head, so that the updates of an earlier owner of the image's exclusive lock fail. */
@@ -96,15 +89,12 @@ final class ObjectMap {
     }
 
     synchronized int state(long object) {
-        return (states[(int) (object / 4)] >> shift(object)) & 3;
+        return states.get(object);
     }
 
     boolean mayExist(long object) {
-        return object / 4 < states.length && state(object) != NONEXISTENT;
-    }
-
-    private static int shift(long object) {
-        return 6 - 2 * (int) (object % 4);
+        return ObjectStates.byteOf(object) < ObjectStates.bytes(states.size())
+                && state(object) != ObjectStates.NONEXISTENT;
     }
 
     /** Sets an object's state if it is the expected one: first in the stored map of the head, and then in this copy. */
@@ -117,7 +107,7 @@ final class ObjectMap {
 
     private synchronized void set(long object, int expected, int state) {
         if (expected == ANY || expected == state(object)) {
-            states[(int) (object / 4)] ^= (byte) ((state(object) ^ state) << shift(object));
+            states.set(object, state);
         }
     }
 

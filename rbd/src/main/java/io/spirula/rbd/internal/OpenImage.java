@@ -7,6 +7,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Futures;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.SnapshotDescription;
+import io.spirula.common.rbd.TrashEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.CallSeries;
@@ -138,14 +141,14 @@ public final class OpenImage implements AutoCloseable {
     public void checkExists(long id) {
         if (id == HEAD && snapshot == HEAD && watch() == null) {
             // A key for single images may not read the trash. A removal deletes the trash entry after the header.
-            TrashEntry entry = RadosCalls.unless(Errno.EPERM, () -> TrashEntry.of(header));
+            TrashEntry entry = RadosCalls.unless(Errno.EPERM, () -> header.trashEntry());
             refuseIf(
                     entry != null && entry.state() == TrashEntry.REMOVING || !header.exists(),
                     Errno.ENOENT,
                     "the image has been removed");
         }
         if (id != HEAD) {
-            ImageHeader.Snapshot found = header.snapshot(id);
+            SnapshotDescription found = header.snapshot(id);
             refuseIf(found == null || !found.isOfUser(), Errno.ENOENT, "the snapshot has been removed");
         }
     }
@@ -237,7 +240,7 @@ public final class OpenImage implements AutoCloseable {
         pool.await(settle());
         Cached<ImageView> state = refreshed();
         state.value.checkWritable();
-        if (state.value.has(ImageHeader.EXCLUSIVE_LOCK) && !lock.isOwned()) {
+        if (state.value.has(FeatureBits.EXCLUSIVE_LOCK) && !lock.isOwned()) {
             lock.acquire(own);
             headerVersion.incrementAndGet(); // The previous owner may have died before it announced a change.
             return null;
@@ -393,7 +396,7 @@ public final class OpenImage implements AutoCloseable {
             headerVersion.incrementAndGet();
             Cached<ImageWriter> known = writer;
             boolean mayBeWriting =
-                    known != null && !known.value.view.has(ImageHeader.EXCLUSIVE_LOCK) && !hasUnannouncedChange;
+                    known != null && !known.value.view.has(FeatureBits.EXCLUSIVE_LOCK) && !hasUnannouncedChange;
             if (mayBeWriting && notification.payload().size() <= DEFERRED_BYTES_MAX && deferred.get() < DEFERRED_MAX) {
                 deferred.incrementAndGet();
                 notification.answerLater();

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.SnapshotDescription;
+import io.spirula.common.rbd.TrashEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
@@ -34,8 +37,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ImageRemovalTest {
     private static final long LAYERING = 1;
-    private static final long LOCKED = LAYERING | ImageHeader.EXCLUSIVE_LOCK;
-    private static final long MAPPED = LOCKED | ImageHeader.OBJECT_MAP | ImageHeader.FAST_DIFF;
+    private static final long LOCKED = LAYERING | FeatureBits.EXCLUSIVE_LOCK;
+    private static final long MAPPED = LOCKED | FeatureBits.OBJECT_MAP | FeatureBits.FAST_DIFF;
     private static final int SOURCE_USER = 0;
     private static final int RESTORING = 3;
     private static final Instant NOW = Instant.ofEpochSecond(1_700_000_000L);
@@ -126,7 +129,7 @@ class ImageRemovalTest {
                 "image_group_add", in -> in.struct(1, 1, out -> out.u64(1).string("g")));
         assertRefused(Errno.EMLINK, grouped);
 
-        assertRefused(Errno.EBUSY, create("5", LOCKED | ImageHeader.MIGRATING));
+        assertRefused(Errno.EBUSY, create("5", LOCKED | FeatureBits.MIGRATING));
 
         try (Rados other = cluster.connect()) {
             for (ImageHeader open : List.of(create("6", LAYERING), create("7", LOCKED))) {
@@ -200,7 +203,7 @@ class ImageRemovalTest {
         trash(expired, SOURCE_USER, NOW, TrashEntry.NORMAL);
         assertThat(removal().removeTrashed(expired, _ -> {})).isTrue();
         assertThat(objects()).isEqualTo(others);
-        assertThat(TrashEntry.of(expired)).isNull();
+        assertThat(expired.trashEntry()).isNull();
     }
 
     @Test
@@ -225,9 +228,9 @@ class ImageRemovalTest {
     @Test
     void anInterruptedRemovalIsCompletedWithoutHarmToANewImageOfTheSameName() {
         ImageHeader old = create("1", LOCKED);
-        assertThatThrownBy(() -> removal(() -> TrashEntry.of(old) != null).removeNamed(old, "disk1", _ -> {}))
+        assertThatThrownBy(() -> removal(() -> old.trashEntry() != null).removeNamed(old, "disk1", _ -> {}))
                 .isInstanceOf(CancellationException.class);
-        assertThat(TrashEntry.of(old)).extracting(TrashEntry::state).isEqualTo(TrashEntry.REMOVING);
+        assertThat(old.trashEntry()).extracting(TrashEntry::state).isEqualTo(TrashEntry.REMOVING);
         ImageHeader successor = create("2", "disk1", LOCKED);
         assertThat(remove(old)).isTrue();
         assertThat(objects()).containsExactly("rbd_data.2.0000000000000001", "rbd_header.2", "rbd_id.disk1");
@@ -243,7 +246,7 @@ class ImageRemovalTest {
                 "create",
                 in -> in.u64(1)
                         .u8(22)
-                        .u64(ImageHeader.DATA_POOL)
+                        .u64(FeatureBits.DATA_POOL)
                         .string("rbd_data.9")
                         .u64(data.poolId()));
         name(image, "disk1");
@@ -277,9 +280,7 @@ class ImageRemovalTest {
         long snapshot = snapshot(parent);
         List<String> before = objects();
         assertThat(remove(cloneOf(parent, snapshot, "2"))).isTrue();
-        assertThat(parent.snapshots())
-                .extracting(ImageHeader.Snapshot::children)
-                .containsExactly(0L);
+        assertThat(parent.snapshots()).extracting(SnapshotDescription::children).containsExactly(0L);
         assertThat(objects()).isEqualTo(before);
     }
 
@@ -311,9 +312,7 @@ class ImageRemovalTest {
         middle.change("snapshot_trash_add", in -> in.u64(snapshot));
         assertThat(remove(last)).isTrue();
         assertThat(middle.snapshotIds()).isEmpty();
-        assertThat(parent.snapshots())
-                .extracting(ImageHeader.Snapshot::children)
-                .containsExactly(1L);
+        assertThat(parent.snapshots()).extracting(SnapshotDescription::children).containsExactly(1L);
     }
 
     private ImageRemoval removal() {
@@ -331,7 +330,7 @@ class ImageRemovalTest {
     private void assertRefused(int errno, ImageHeader image) {
         assertRefused(errno, () -> remove(image));
         assertThat(image.name()).isNotEmpty();
-        assertThat(TrashEntry.of(image)).isNull();
+        assertThat(image.trashEntry()).isNull();
     }
 
     private void assertRefused(int errno, Runnable removal) {
@@ -362,7 +361,7 @@ class ImageRemovalTest {
         image.change("create", in -> in.u64(4 << 22).u8(22).u64(features).string("rbd_data." + id));
         name(image, name);
         pool.io().writeFull("rbd_data." + id + ".0000000000000001", new byte[] {1});
-        if ((features & ImageHeader.OBJECT_MAP) != 0) {
+        if ((features & FeatureBits.OBJECT_MAP) != 0) {
             String map = image.objectMap(ImageHeader.HEAD);
             pool.change(map, "object_map_resize", in -> in.u64(4).u8(0));
             pool.change(map, "object_map_update", in -> in.u64(1).u64(2).u8(1).bool(false));
@@ -382,7 +381,7 @@ class ImageRemovalTest {
     private long snapshot(ImageHeader image) {
         long id = pool.io().createSelfManagedSnapshot();
         image.change("snapshot_add", in -> in.string("s" + id).u64(id));
-        if (image.has(ImageHeader.OBJECT_MAP)) {
+        if (image.has(FeatureBits.OBJECT_MAP)) {
             String head = image.objectMap(ImageHeader.HEAD);
             pool.io().writeFull(image.objectMap(id), pool.io().read(head));
             pool.change(head, "object_map_snap_add", RbdPoolNamespace.NO_INPUT);
@@ -407,8 +406,8 @@ class ImageRemovalTest {
 
     private void trash(ImageHeader image, int source, Instant keptUntil, int state) {
         String name = image.name();
-        TrashEntry entry = new TrashEntry(source, name, NOW, keptUntil, state);
-        pool.change(TrashEntry.OBJECT, "trash_add", in -> entry.encode(in.string(image.id())));
+        TrashEntry entry = new TrashEntry(source, Bytes.of(name), NOW, keptUntil, state);
+        pool.change(TrashEntry.OBJECT, "trash_add", in -> in.string(image.id()).put(TrashEntry.CODEC, entry));
         pool.remove("rbd_id." + name);
         pool.change(
                 RbdPoolNamespace.DIRECTORY,

@@ -9,6 +9,7 @@ import io.spirula.rbd.Image;
 import io.spirula.rbd.ImageInfo;
 import io.spirula.rbd.Rbd;
 import io.spirula.rbd.SnapshotInfo;
+import io.spirula.rbd.internal.ImageSpec;
 import io.spirula.tools.CommandFailed;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ record ImageReports(Rbd images, OutputFormat format, PrintStream out, PrintStrea
 
     void diskUsage(ImageSpec spec) {
         if (!spec.image().isEmpty()) {
-            spec.openForReading(images).close(); // Fails if it does not exist.
+            RbdCommand.openForReading(spec, images).close(); // Fails if it does not exist.
         }
         TextTable table = new TextTable("NAME", "PROVISIONED", "USED").rightUnderLeft(1, 2);
         List<Json> rows = new ArrayList<>();
@@ -121,7 +122,7 @@ record ImageReports(Rbd images, OutputFormat format, PrintStream out, PrintStrea
     }
 
     void info(ImageSpec spec) {
-        try (Image image = spec.openForReading(images)) {
+        try (Image image = RbdCommand.openForReading(spec, images)) {
             ImageInfo info = image.info();
             int order = Integer.numberOfTrailingZeros(info.objectSize());
             Json json = Json.object()
@@ -181,7 +182,7 @@ record ImageReports(Rbd images, OutputFormat format, PrintStream out, PrintStrea
     /** Prints each range at once, because a large image has millions. */
     void diff(ImageSpec spec, @Nullable String fromSnapshot) {
         String line = "%-16s  %-8s  %s\n";
-        try (Image image = spec.openForReading(images)) {
+        try (Image image = RbdCommand.openForReading(spec, images)) {
             out.print(format.isJson() ? "[" : line.formatted("Offset", "Length", "Type"));
             AtomicBoolean isFirst = new AtomicBoolean(true);
             image.diff(fromSnapshot, extent -> {

@@ -1,6 +1,7 @@
 package io.spirula.tools.rbd;
 
 import io.spirula.common.command.Json;
+import io.spirula.rbd.internal.ImageSpec;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;

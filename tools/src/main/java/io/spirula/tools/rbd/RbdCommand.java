@@ -13,6 +13,7 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.Rbd;
+import io.spirula.rbd.internal.ImageSpec;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
 import io.spirula.tools.cli.PicocliProgram;
@@ -136,6 +137,12 @@ public final class RbdCommand {
         String usual = pool.isEmpty() ? config.get(ClientConf.RBD_DEFAULT_POOL) : pool;
         return client.ioCtx(spec.pool().isEmpty() ? usual : spec.pool())
                 .withNamespace(spec.namespace().isEmpty() ? namespace : spec.namespace());
+    }
+
+    static Image openForReading(ImageSpec spec, Rbd images) {
+        return spec.snapshot().isEmpty()
+                ? images.openReadOnly(spec.image())
+                : images.openSnapshot(spec.image(), spec.snapshot());
     }
 
     Rbd images(ImageSpec spec) {
@@ -276,7 +283,7 @@ public final class RbdCommand {
             @Mixin CreationOptions options) {
         ImageSpec from = ImageSpec.ofSnapshot(snapshot);
         ImageSpec to = ImageSpec.ofImage(name);
-        try (Image parent = from.openForReading(images(from))) {
+        try (Image parent = openForReading(from, images(from))) {
             Rbd target = images(to);
             target.clone(
                     parent, to.image(), options.over(target.defaultOptions().like(parent.info())));
@@ -321,7 +328,7 @@ public final class RbdCommand {
             @Parameters(paramLabel = "IMAGE[@SNAPSHOT]") String image, @Parameters(paramLabel = "FILE") String file)
             throws IOException {
         ImageSpec spec = ImageSpec.parse(image);
-        try (Image source = spec.openForReading(images(spec));
+        try (Image source = openForReading(spec, images(spec));
                 TransferProgress bar = progress("Exporting", source.size())) {
             if (file.equals("-")) {
                 new ImageTransfer(source, bar).copyTo(out);

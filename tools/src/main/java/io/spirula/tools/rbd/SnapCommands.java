@@ -6,6 +6,7 @@ import io.spirula.common.format.TextTable;
 import io.spirula.common.types.Errno;
 import io.spirula.rbd.Image;
 import io.spirula.rbd.SnapshotInfo;
+import io.spirula.rbd.internal.ImageSpec;
 import io.spirula.tools.CommandFailed;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +101,7 @@ final class SnapCommands {
         ImageSpec spec = ImageSpec.ofImage(name);
         TextTable table = new TextTable("SNAPID", "NAME", "SIZE", "PROTECTED", "TIMESTAMP").rightUnderLeft(0, 2);
         List<Json> rows = new ArrayList<>();
-        try (Image image = spec.openForReading(rbd.images(spec))) {
+        try (Image image = RbdCommand.openForReading(spec, rbd.images(spec))) {
             for (SnapshotInfo one : image.snapshots()) {
                 String time = OutputFormat.time(one.created());
                 table.row(

@@ -5,6 +5,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.rbd.Rbd;
 import io.spirula.rbd.TrashedImage;
+import io.spirula.rbd.internal.ImageSpec;
 import io.spirula.tools.CommandFailed;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,6 +7,7 @@ import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.rbd.SnapshotDescription;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.rbd.ImageOptions;
@@ -96,7 +97,7 @@ public record ImageAdministration(RbdPoolNamespace pool) {
         ImageHeader image = manageable(name);
         long features = image.query("get_features", ImageHeader.HEAD).u64();
         List<Json> snapshots = image.snapshots().stream()
-                .filter(ImageHeader.Snapshot::isOfUser)
+                .filter(SnapshotDescription::isOfUser)
                 .map(one -> Json.object()
                         .put("id", one.id())
                         .put("name", one.name().utf8())

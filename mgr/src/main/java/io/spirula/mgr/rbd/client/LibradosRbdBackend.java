@@ -12,6 +12,8 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.mgr.RbdImageIoStats;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.TrashEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -20,13 +22,13 @@ import io.spirula.librados.ReadOperation;
 import io.spirula.librados.WriteOperation;
 import io.spirula.librados.internal.RadosCalls;
 import io.spirula.mgr.client.ClientRuntime;
-import io.spirula.mgr.rbd.ImageSpec;
 import io.spirula.mgr.rbd.ImageTask;
 import io.spirula.mgr.rbd.RbdBackend;
 import io.spirula.rbd.internal.ImageDirectory;
 import io.spirula.rbd.internal.ImageHeader;
 import io.spirula.rbd.internal.ImageOperations;
 import io.spirula.rbd.internal.ImageRemoval;
+import io.spirula.rbd.internal.ImageSpec;
 import io.spirula.rbd.internal.ImageView;
 import io.spirula.rbd.internal.MirrorSnapshotCreator;
 import io.spirula.rbd.internal.NamespaceMirrorSettings;
@@ -34,7 +36,6 @@ import io.spirula.rbd.internal.OpenImage;
 import io.spirula.rbd.internal.QueryLimit;
 import io.spirula.rbd.internal.RbdPoolNamespace;
 import io.spirula.rbd.internal.TenantRights;
-import io.spirula.rbd.internal.TrashEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -229,7 +230,7 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     private static PrecheckResult findTrashed(ImageHeader image) {
-        if (TrashEntry.of(image) == null) {
+        if (image.trashEntry() == null) {
             return new PrecheckResult("", asPython(Errno.ENOENT, "error retrieving image from trash"));
         }
         if (image.exists() && !image.snapshotIds().isEmpty() && image.hasForeignDataPool()) {
@@ -418,7 +419,7 @@ public final class LibradosRbdBackend implements RbdBackend {
                     }
                     String name = new ImageHeader(here, id).name();
                     Boolean isNonPrimary =
-                            RadosCalls.orNull(() -> new ImageHeader(here, id).has(ImageHeader.NON_PRIMARY));
+                            RadosCalls.orNull(() -> new ImageHeader(here, id).has(FeatureBits.NON_PRIMARY));
                     if (isNonPrimary != null && !name.isEmpty() && id.length() + name.length() <= MAX_LABELS_LENGTH) {
                         all.add(new MirroredImage(new ImageSpec(pool, namespace, name), id, !isNonPrimary));
                     }

@@ -8,6 +8,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.ChildImage;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.SnapshotNamespace;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;
@@ -56,7 +59,7 @@ final class ChildImageMethods {
         require(children.add(child), Errno.EEXIST);
         OmapAccess.put(object, key(id), ChildImage.SET, children);
         snapshot.withChildren(snapshot.children() + 1).store(object);
-        ImageFeatures.setOperations(object, ImageFeatures.CLONE_PARENT, ImageFeatures.CLONE_PARENT);
+        ImageFeatures.setOperations(object, FeatureBits.CLONE_PARENT, FeatureBits.CLONE_PARENT);
     }
 
     private static void detach(ClassMethodContext object, Decoder in) {
@@ -74,7 +77,7 @@ final class ChildImageMethods {
         snapshot.withChildren(children.size()).store(object);
         if (children.isEmpty()
                 && ImageSnapshot.all(object).noneMatch(other -> other.id() != id && other.children() != 0)) {
-            ImageFeatures.setOperations(object, 0, ImageFeatures.CLONE_PARENT);
+            ImageFeatures.setOperations(object, 0, FeatureBits.CLONE_PARENT);
         }
     }
 

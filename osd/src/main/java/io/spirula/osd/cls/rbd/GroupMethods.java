@@ -8,6 +8,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.FeatureBits;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;
@@ -93,7 +94,7 @@ final class GroupMethods {
         GroupSpec old = group(object);
         require(old == null || old.equals(group), Errno.EEXIST);
         if (old == null) {
-            ImageFeatures.setOperations(object, ImageFeatures.GROUP, ImageFeatures.GROUP);
+            ImageFeatures.setOperations(object, FeatureBits.GROUP, FeatureBits.GROUP);
             OmapAccess.put(object, GROUP, GroupSpec.CODEC, group);
         }
     }
@@ -104,7 +105,7 @@ final class GroupMethods {
         require(old != null, Errno.ENOENT);
         require(group.equals(old), Errno.EBADF);
         OmapAccess.remove(object, Bytes.of(GROUP));
-        ImageFeatures.setOperations(object, 0, ImageFeatures.GROUP);
+        ImageFeatures.setOperations(object, 0, FeatureBits.GROUP);
     }
 
     private static void getGroup(ClassMethodContext object, Decoder in, Encoder out) {

@@ -1,47 +1,14 @@
 package io.spirula.osd.cls.rbd;
 
+import io.spirula.common.rbd.FeatureBits;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.ClassMethodHelpers;
 import io.spirula.osd.cls.OmapAccess;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The bits of an image's features. "Operation features" are a second set, for properties that come and go with
- * operations, such as membership in a group. Ceph: RBD_FEATURE_*, RBD_OPERATION_FEATURE_*.
- */
+/** Reads and changes the {@link FeatureBits} in an image's header. */
 final class ImageFeatures {
-    static final long LAYERING = 1;
-    static final long STRIPING = 1 << 1;
-    private static final long EXCLUSIVE_LOCK = 1 << 2;
-    private static final long OBJECT_MAP = 1 << 3;
-    private static final long FAST_DIFF = 1 << 4;
-    static final long DEEP_FLATTEN = 1 << 5;
-    private static final long JOURNALING = 1 << 6;
-    static final long DATA_POOL = 1 << 7;
-    /** The feature bit that is set while the image has any op feature, such as clone-parent or group. */
-    static final long OPERATIONS = 1 << 8;
-
-    static final long MIGRATING = 1 << 9;
-    private static final long NON_PRIMARY = 1 << 10;
-    private static final long DIRTY_CACHE = 1 << 11;
-
-    static final long ALL = (1 << 12) - 1;
-    /** The feature bits that clients cannot set directly: cls_rbd sets them as a side effect of other methods. */
-    static final long INTERNAL = OPERATIONS | MIGRATING;
-
-    static final long MUTABLE = EXCLUSIVE_LOCK | OBJECT_MAP | FAST_DIFF | JOURNALING | NON_PRIMARY | DIRTY_CACHE;
-    /** Features that a client must know to read the image. */
-    static final long NEEDED_TO_READ = LAYERING | STRIPING | DATA_POOL | DIRTY_CACHE;
-
-    static final long NEEDED_TO_WRITE = ALL;
-
-    static final long CLONE_PARENT = 1;
-    static final long CLONE_CHILD = 1 << 1;
-    static final long GROUP = 1 << 2;
-    static final long SNAPSHOT_TRASH = 1 << 3;
-    static final long ALL_OPERATIONS = (1 << 4) - 1;
-
     private static final String KEY = "features";
     private static final String OPERATIONS_KEY = "op_features";
 
@@ -90,7 +57,7 @@ final class ImageFeatures {
         } else {
             OmapAccess.put(object, OPERATIONS_KEY, OmapAccess.U64, changed);
         }
-        long marked = changed == 0 ? features & ~OPERATIONS : features | OPERATIONS;
+        long marked = changed == 0 ? features & ~FeatureBits.OPERATIONS : features | FeatureBits.OPERATIONS;
         if (marked != features) {
             store(object, marked);
         }

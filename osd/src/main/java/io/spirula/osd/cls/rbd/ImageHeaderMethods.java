@@ -9,6 +9,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.SnapshotDescription;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;
@@ -23,7 +25,7 @@ import java.util.TreeMap;
 /** The cls_rbd methods for the properties in an image's header: size, features, flags, striping and times. */
 final class ImageHeaderMethods {
     /** The value that stands for the image itself where a snapshot's id is expected. Ceph: CEPH_NOSNAP. */
-    static final long HEAD = -2;
+    static final long HEAD = SnapshotDescription.HEAD;
 
     private static final long NO_POOL = -1;
     private static final String SIZE = "size";
@@ -42,7 +44,7 @@ final class ImageHeaderMethods {
                 change("create", ImageHeaderMethods::create),
                 query("get_features", ImageHeaderMethods::getFeatures),
                 change("set_features", ImageHeaderMethods::setFeatures),
-                query("get_all_features", (object, in, out) -> out.u64(ImageFeatures.ALL)),
+                query("get_all_features", (object, in, out) -> out.u64(FeatureBits.ALL)),
                 query("op_features_get", (object, in, out) -> out.u64(ImageFeatures.operations(object))),
                 change("op_features_set", ImageHeaderMethods::setOperationFeatures),
                 query("get_size", ImageHeaderMethods::getSize),
@@ -70,11 +72,11 @@ final class ImageHeaderMethods {
         long features = in.u64();
         Bytes objectPrefix = in.name();
         long dataPool = in.hasRemaining() ? in.u64() : NO_POOL;
-        require((features & ~ImageFeatures.ALL) == 0, Errno.ENOSYS);
+        require((features & ~FeatureBits.ALL) == 0, Errno.ENOSYS);
         require(!objectPrefix.isEmpty(), Errno.EINVAL);
         require(OmapAccess.raw(object, Bytes.of(OBJECT_PREFIX)) == null, Errno.EEXIST);
-        require((features & ImageFeatures.OPERATIONS) == 0, Errno.EINVAL);
-        boolean hasDataPool = (features & ImageFeatures.DATA_POOL) != 0;
+        require((features & FeatureBits.OPERATIONS) == 0, Errno.EINVAL);
+        boolean hasDataPool = (features & FeatureBits.DATA_POOL) != 0;
         require(hasDataPool == (dataPool != NO_POOL), Errno.EINVAL);
 
         SortedMap<Bytes, Bytes> values = new TreeMap<>();
@@ -96,24 +98,24 @@ final class ImageHeaderMethods {
         in.u64(); // a snapshot's id; snapshots have no features of their own
         boolean readOnly = in.hasRemaining() && in.bool();
         long features = found(ImageFeatures.find(object), Errno.ENOENT);
-        out.u64(features).u64(features & (readOnly ? ImageFeatures.NEEDED_TO_READ : ImageFeatures.NEEDED_TO_WRITE));
+        out.u64(features).u64(features & (readOnly ? FeatureBits.NEEDED_TO_READ : FeatureBits.NEEDED_TO_WRITE));
     }
 
     private static void setFeatures(ClassMethodContext object, Decoder in) {
         long features = in.u64();
         long asked = in.u64();
         long old = Objects.requireNonNullElse(ImageFeatures.find(object), 0L);
-        require((asked & ImageFeatures.INTERNAL) == 0, Errno.EINVAL);
-        long mask = asked & ImageFeatures.ALL; // Newer clients may disable features that this class does not know.
-        require((features & mask & ~ImageFeatures.MUTABLE) == 0, Errno.EINVAL);
-        require((~features & mask & ~(ImageFeatures.MUTABLE | ImageFeatures.DEEP_FLATTEN)) == 0, Errno.EINVAL);
+        require((asked & FeatureBits.INTERNAL) == 0, Errno.EINVAL);
+        long mask = asked & FeatureBits.ALL; // Newer clients may disable features that this class does not know.
+        require((features & mask & ~FeatureBits.MUTABLE) == 0, Errno.EINVAL);
+        require((~features & mask & ~(FeatureBits.MUTABLE | FeatureBits.DEEP_FLATTEN)) == 0, Errno.EINVAL);
         ImageFeatures.store(object, old & ~mask | features & mask);
     }
 
     private static void setOperationFeatures(ClassMethodContext object, Decoder in) {
         long features = in.u64();
         long mask = in.u64();
-        require((mask & ~ImageFeatures.ALL_OPERATIONS) == 0, Errno.EINVAL);
+        require((mask & ~FeatureBits.ALL_OPERATIONS) == 0, Errno.EINVAL);
         ImageFeatures.setOperations(object, features, mask);
     }
 
@@ -149,7 +151,7 @@ final class ImageHeaderMethods {
     }
 
     private static void getStriping(ClassMethodContext object, Decoder in, Encoder out) {
-        ImageFeatures.require(object, ImageFeatures.STRIPING);
+        ImageFeatures.require(object, FeatureBits.STRIPING);
         Long unit = OmapAccess.find(object, STRIPE_UNIT, OmapAccess.U64);
         if (unit == null) {
             unit = 1L << found(OmapAccess.find(object, ORDER, OmapAccess.U8), Errno.EIO);
@@ -162,7 +164,7 @@ final class ImageHeaderMethods {
         long count = in.u64();
         require(unit != 0 && count != 0, Errno.EINVAL);
         ClassMethodHelpers.requireExistence(object);
-        ImageFeatures.require(object, ImageFeatures.STRIPING);
+        ImageFeatures.require(object, FeatureBits.STRIPING);
         long objectSize = 1L << OmapAccess.get(object, ORDER, OmapAccess.U8);
         require(Long.remainderUnsigned(objectSize, unit) == 0, Errno.EINVAL);
         OmapAccess.put(object, STRIPE_UNIT, OmapAccess.U64, unit);

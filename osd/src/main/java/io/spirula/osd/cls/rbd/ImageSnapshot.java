@@ -4,6 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.SnapshotDescription;
+import io.spirula.common.rbd.SnapshotNamespace;
 import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapAccess;
 import java.time.Instant;
@@ -126,11 +128,10 @@ record ImageSnapshot(
 
     /** Writes the snapshot's description for clients. Ceph: cls::rbd::SnapshotInfo. */
     void describe(Encoder out) {
-        out.struct(1, 1, o -> {
-            o.u64(id);
-            namespace.encode(o);
-            o.bytes(name).u64(imageSize).time(created).u32(children);
-        });
+        out.put(
+                SnapshotDescription.CODEC,
+                new SnapshotDescription(
+                        id, namespace.toBytes(), name, imageSize, created, Integer.toUnsignedLong(children)));
     }
 
     private void encode(Encoder out) {

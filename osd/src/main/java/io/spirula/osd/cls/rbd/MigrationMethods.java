@@ -6,6 +6,7 @@ import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.rbd.FeatureBits;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;
@@ -39,8 +40,8 @@ final class MigrationMethods {
             require(!isOldHeaderMarked(object), Errno.EEXIST);
             require(migration.role() == MigrationSpec.SOURCE, Errno.EINVAL);
             object.write(0, Bytes.of(OLD_HEADER_TEXT));
-        } else if ((features & ImageFeatures.MIGRATING) == 0) {
-            ImageFeatures.store(object, features | ImageFeatures.MIGRATING);
+        } else if ((features & FeatureBits.MIGRATING) == 0) {
+            ImageFeatures.store(object, features | FeatureBits.MIGRATING);
         } else {
             require(migration.role() == MigrationSpec.DESTINATION, Errno.EEXIST);
         }
@@ -63,7 +64,7 @@ final class MigrationMethods {
 
     private static MigrationSpec read(ClassMethodContext object) {
         Long features = ImageFeatures.find(object);
-        boolean marked = features == null ? isOldHeaderMarked(object) : (features & ImageFeatures.MIGRATING) != 0;
+        boolean marked = features == null ? isOldHeaderMarked(object) : (features & FeatureBits.MIGRATING) != 0;
         require(marked, Errno.EINVAL);
         return OmapAccess.get(object, KEY, MigrationSpec.CODEC);
     }
@@ -79,8 +80,8 @@ final class MigrationMethods {
         if (features == null) {
             require(isOldHeaderMarked(object), Errno.EINVAL);
             object.write(0, Bytes.of(Format1Header.TEXT));
-        } else if ((features & ImageFeatures.MIGRATING) != 0) {
-            ImageFeatures.store(object, features & ~ImageFeatures.MIGRATING);
+        } else if ((features & FeatureBits.MIGRATING) != 0) {
+            ImageFeatures.store(object, features & ~FeatureBits.MIGRATING);
         }
         OmapAccess.removeAny(object, KEY);
     }

@@ -11,6 +11,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.MirrorImage;
+import io.spirula.common.rbd.SnapshotNamespace;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;

@@ -7,6 +7,7 @@ import static io.spirula.osd.cls.ClassMethodHelpers.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.rbd.MirrorPeer;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;

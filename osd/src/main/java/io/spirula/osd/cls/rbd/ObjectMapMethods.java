@@ -7,6 +7,7 @@ import static io.spirula.osd.cls.ClassMethodHelpers.require;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.ObjectStates;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;
@@ -16,7 +17,7 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cls_rbd methods for the objects {@code rbd_object_map.ID}, each with the {@link ObjectMap} of an image or a
+ * The cls_rbd methods for the objects {@code rbd_object_map.ID}, each with the {@link ObjectStates} of an image or a
  * snapshot.
  */
 final class ObjectMapMethods {
@@ -29,7 +30,7 @@ final class ObjectMapMethods {
     static List<ClassMethod> methods() {
         return List.of(
                 query("object_map_load", (object, in, out) -> read(object).encode(out, false)),
-                change("object_map_save", (object, in) -> store(object, in.get(ObjectMap.CODEC))),
+                change("object_map_save", (object, in) -> store(object, in.get(ObjectStates.CODEC))),
                 change("object_map_resize", ObjectMapMethods::resize),
                 change("object_map_update", ObjectMapMethods::update),
                 change("object_map_snap_add", ObjectMapMethods::addSnapshot),
@@ -42,13 +43,13 @@ final class ObjectMapMethods {
      * @throws io.spirula.osd.cls.ClassMethodException with ENOENT if there is none
      * @throws io.spirula.common.encoding.MalformedInput if it is damaged
      */
-    private static ObjectMap read(ClassMethodContext object) {
+    private static ObjectStates read(ClassMethodContext object) {
         require(object.exists() && object.size() != 0, Errno.ENOENT);
-        return ObjectMap.CODEC.fromBytes(object.read(0, 0));
+        return ObjectStates.CODEC.fromBytes(object.read(0, 0));
     }
 
-    private static void store(ClassMethodContext object, ObjectMap map) {
-        object.writeFull(ObjectMap.CODEC.toBytes(map));
+    private static void store(ClassMethodContext object, ObjectStates map) {
+        object.writeFull(ObjectStates.CODEC.toBytes(map));
     }
 
     /** Resizes an object map. Fails with ESTALE if objects beyond the new end still exist. */
@@ -56,9 +57,9 @@ final class ObjectMapMethods {
         long count = in.u64();
         int state = in.u8();
         require(Long.compareUnsigned(count, MOST_OBJECTS) <= 0, Errno.EINVAL);
-        ObjectMap map = object.exists() && object.size() != 0 ? read(object) : ObjectMap.empty();
+        ObjectStates map = object.exists() && object.size() != 0 ? read(object) : ObjectStates.empty();
         require(count >= map.size() || !map.replace(count, map.size(), any -> state), Errno.ESTALE);
-        object.reserve(Math.max(0, ObjectMap.bytes(count) - ObjectMap.bytes(map.size())));
+        object.reserve(Math.max(0, ObjectStates.bytes(count) - ObjectStates.bytes(map.size())));
         map.resize(count, state);
         store(object, map);
     }
@@ -72,29 +73,29 @@ final class ObjectMapMethods {
         int state = in.u8();
         Integer expected = in.bool() ? in.u8() : null;
         ClassMethodHelpers.requireExistence(object);
-        long size = ObjectMap.decodeSize(new Decoder(object.read(0, ObjectMap.HEADER)));
+        long size = ObjectStates.decodeSize(new Decoder(object.read(0, ObjectStates.HEADER)));
         require(Long.compareUnsigned(from, to) < 0 && Long.compareUnsigned(to, size) <= 0, Errno.ERANGE);
 
-        long length = ObjectMap.bytes(size);
-        long firstBlock = ObjectMap.byteOf(from) / ObjectMap.BLOCK;
-        long start = firstBlock * ObjectMap.BLOCK;
-        long end = Math.min(length, (ObjectMap.byteOf(to - 1) / ObjectMap.BLOCK + 1) * ObjectMap.BLOCK);
-        int blocks = (int) ((end - start + ObjectMap.BLOCK - 1) / ObjectMap.BLOCK);
-        long sumsOffset = ObjectMap.HEADER + length + FOOTER_START + 4 * firstBlock;
+        long length = ObjectStates.bytes(size);
+        long firstBlock = ObjectStates.byteOf(from) / ObjectStates.BLOCK;
+        long start = firstBlock * ObjectStates.BLOCK;
+        long end = Math.min(length, (ObjectStates.byteOf(to - 1) / ObjectStates.BLOCK + 1) * ObjectStates.BLOCK);
+        int blocks = (int) ((end - start + ObjectStates.BLOCK - 1) / ObjectStates.BLOCK);
+        long sumsOffset = ObjectStates.HEADER + length + FOOTER_START + 4 * firstBlock;
         Decoder sums = new Decoder(object.read(sumsOffset, 4L * blocks));
-        Bytes states = object.read(ObjectMap.HEADER + start, end - start);
+        Bytes states = object.read(ObjectStates.HEADER + start, end - start);
         for (int block = 0; block < blocks; block++) {
-            ObjectMap.check(sums.i32(), ObjectMap.checksum(states, block * ObjectMap.BLOCK));
+            ObjectStates.check(sums.i32(), ObjectStates.checksum(states, block * ObjectStates.BLOCK));
         }
 
         byte[] packed = states.toArray();
         long shift = 4 * start;
-        if (ObjectMap.replace(packed, from - shift, to - shift, replacement(expected, state))) {
+        if (ObjectStates.replace(packed, from - shift, to - shift, replacement(expected, state))) {
             Bytes changed = Bytes.wrap(packed);
-            object.write(ObjectMap.HEADER + start, changed);
+            object.write(ObjectStates.HEADER + start, changed);
             Encoder newSums = new Encoder();
             for (int block = 0; block < blocks; block++) {
-                newSums.u32(ObjectMap.checksum(changed, block * ObjectMap.BLOCK));
+                newSums.u32(ObjectStates.checksum(changed, block * ObjectStates.BLOCK));
             }
             object.write(sumsOffset, newSums.toBytes());
         }
@@ -106,15 +107,16 @@ final class ObjectMapMethods {
      * @param expected the state to replace, or null to replace any
      */
     private static IntUnaryOperator replacement(@Nullable Integer expected, int state) {
-        return old ->
-                expected == null || old == expected || expected == ObjectMap.EXISTS && old == ObjectMap.EXISTS_CLEAN
-                        ? state
-                        : old;
+        return old -> expected == null
+                        || old == expected
+                        || expected == ObjectStates.EXISTS && old == ObjectStates.EXISTS_CLEAN
+                ? state
+                : old;
     }
 
     private static void addSnapshot(ClassMethodContext object, Decoder in) {
-        ObjectMap map = read(object);
-        if (map.replace(0, map.size(), old -> old == ObjectMap.EXISTS ? ObjectMap.EXISTS_CLEAN : old)) {
+        ObjectStates map = read(object);
+        if (map.replace(0, map.size(), old -> old == ObjectStates.EXISTS ? ObjectStates.EXISTS_CLEAN : old)) {
             store(object, map);
         }
     }
@@ -125,12 +127,13 @@ final class ObjectMapMethods {
      * it.
      */
     private static void removeSnapshot(ClassMethodContext object, Decoder in) {
-        ObjectMap removed = in.get(ObjectMap.CODEC);
-        ObjectMap map = read(object);
+        ObjectStates removed = in.get(ObjectStates.CODEC);
+        ObjectStates map = read(object);
         boolean changed = false;
         for (long i = 0; i < map.size(); i++) {
-            if (map.get(i) == ObjectMap.EXISTS_CLEAN && (i >= removed.size() || removed.get(i) == ObjectMap.EXISTS)) {
-                map.set(i, ObjectMap.EXISTS);
+            if (map.get(i) == ObjectStates.EXISTS_CLEAN
+                    && (i >= removed.size() || removed.get(i) == ObjectStates.EXISTS)) {
+                map.set(i, ObjectStates.EXISTS);
                 changed = true;
             }
         }

@@ -7,6 +7,8 @@ import static io.spirula.osd.cls.ClassMethodHelpers.require;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.ParentSnapshotSpec;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;
@@ -37,7 +39,7 @@ final class ParentMethods {
     private static void getWithoutNamespace(ClassMethodContext object, Decoder in, Encoder out) {
         long snapshot = in.u64();
         ParentSpecAndOverlap parent = ParentSpecAndOverlap.NONE;
-        if (ImageFeatures.has(object, ImageFeatures.LAYERING)) {
+        if (ImageFeatures.has(object, FeatureBits.LAYERING)) {
             parent = ParentSpecAndOverlap.of(object);
             require(parent.image().namespace().isEmpty(), Errno.EXDEV);
             if (snapshot != ImageHeaderMethods.HEAD) {
@@ -63,7 +65,7 @@ final class ParentMethods {
     }
 
     private static ParentSnapshotSpec parent(ClassMethodContext object) {
-        if (!ImageFeatures.has(object, ImageFeatures.LAYERING)) {
+        if (!ImageFeatures.has(object, FeatureBits.LAYERING)) {
             return ParentSnapshotSpec.NONE;
         }
         ParentSpecAndOverlap head = ParentSpecAndOverlap.find(object);
@@ -78,7 +80,7 @@ final class ParentMethods {
     private static void getOverlap(ClassMethodContext object, Decoder in, Encoder out) {
         long id = in.u64();
         Long overlap = null;
-        if (ImageFeatures.has(object, ImageFeatures.LAYERING)) {
+        if (ImageFeatures.has(object, FeatureBits.LAYERING)) {
             if (id == ImageHeaderMethods.HEAD) {
                 overlap = ParentSpecAndOverlap.of(object).overlap();
             } else {
@@ -108,7 +110,7 @@ final class ParentMethods {
      */
     private static void attach(ClassMethodContext object, ParentSnapshotSpec parent, long parentSize, boolean again) {
         ClassMethodHelpers.requireExistence(object);
-        ImageFeatures.require(object, ImageFeatures.LAYERING);
+        ImageFeatures.require(object, FeatureBits.LAYERING);
         require(parent.exists() && parentSize != 0, Errno.EINVAL);
         ParentSpecAndOverlap old = ParentSpecAndOverlap.find(object);
         boolean free = old == null || old.overlap() == null && old.image().equals(parent);
@@ -124,18 +126,18 @@ final class ParentMethods {
      */
     private static void detach(ClassMethodContext object, boolean withoutNamespace) {
         ClassMethodHelpers.requireExistence(object);
-        ImageFeatures.require(object, ImageFeatures.LAYERING);
+        ImageFeatures.require(object, FeatureBits.LAYERING);
         ParentSpecAndOverlap parent = ParentSpecAndOverlap.of(object);
         require(!withoutNamespace || parent.image().namespace().isEmpty(), Errno.EXDEV);
         require(parent.overlap() != null, Errno.ENOENT);
         Stream<ImageSnapshot> children = ImageSnapshot.all(object).filter(ImageSnapshot::hasParent);
-        if (ImageFeatures.has(object, ImageFeatures.DEEP_FLATTEN)) {
+        if (ImageFeatures.has(object, FeatureBits.DEEP_FLATTEN)) {
             children.forEach(snapshot -> snapshot.withParentOverlap(null).store(object));
         } else if (children.findAny().isPresent()) {
             parent.withOverlap(null).store(object);
             return;
         }
         OmapAccess.removeAny(object, ParentSpecAndOverlap.KEY);
-        ImageFeatures.setOperations(object, 0, ImageFeatures.CLONE_CHILD);
+        ImageFeatures.setOperations(object, 0, FeatureBits.CLONE_CHILD);
     }
 }

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.ParentSnapshotSpec;
 import io.spirula.osd.cls.ClassMethodContext;
 import io.spirula.osd.cls.OmapAccess;
 import org.jspecify.annotations.Nullable;

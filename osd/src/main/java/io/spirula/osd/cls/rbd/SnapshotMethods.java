@@ -7,6 +7,8 @@ import static io.spirula.osd.cls.ClassMethodHelpers.require;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.FeatureBits;
+import io.spirula.common.rbd.SnapshotNamespace;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;
@@ -83,7 +85,7 @@ final class SnapshotMethods {
         checkNewSnapshot(object, id, name, namespace);
         ParentSpecAndOverlap parent = ParentSpecAndOverlap.of(object);
         if (namespace instanceof SnapshotNamespace.Trash) {
-            ImageFeatures.setOperations(object, ImageFeatures.SNAPSHOT_TRASH, ImageFeatures.SNAPSHOT_TRASH);
+            ImageFeatures.setOperations(object, FeatureBits.SNAPSHOT_TRASH, FeatureBits.SNAPSHOT_TRASH);
         }
         OmapAccess.put(object, SEQUENCE, OmapAccess.U64, id);
         ImageSnapshot snapshot = new ImageSnapshot(
@@ -120,9 +122,9 @@ final class SnapshotMethods {
         if (hasParent && !headHasParent && !othersHaveParent) {
             OmapAccess.removeAny(object, ParentSpecAndOverlap.KEY);
         }
-        long ended = othersHaveParent || headHasParent ? 0 : ImageFeatures.CLONE_CHILD;
+        long ended = othersHaveParent || headHasParent ? 0 : FeatureBits.CLONE_CHILD;
         if (!othersAreInTrash) {
-            ended |= ImageFeatures.SNAPSHOT_TRASH;
+            ended |= FeatureBits.SNAPSHOT_TRASH;
         }
         if (ended != 0) {
             ImageFeatures.setOperations(object, 0, ended);
@@ -146,7 +148,7 @@ final class SnapshotMethods {
         ImageSnapshot snapshot = ImageSnapshot.get(object, in.u64());
         require(snapshot.protection() == ImageSnapshot.UNPROTECTED, Errno.EBUSY);
         require(!(snapshot.namespace() instanceof SnapshotNamespace.Trash), Errno.EEXIST);
-        ImageFeatures.setOperations(object, ImageFeatures.SNAPSHOT_TRASH, ImageFeatures.SNAPSHOT_TRASH);
+        ImageFeatures.setOperations(object, FeatureBits.SNAPSHOT_TRASH, FeatureBits.SNAPSHOT_TRASH);
         int type = snapshot.namespace().type();
         snapshot.withName(new SnapshotNamespace.Trash(snapshot.name(), type), ClassMethodHelpers.randomUuid(object))
                 .store(object);
@@ -162,7 +164,7 @@ final class SnapshotMethods {
         long id = in.u64();
         int protection = in.u8();
         ClassMethodHelpers.requireExistence(object);
-        ImageFeatures.require(object, ImageFeatures.LAYERING);
+        ImageFeatures.require(object, FeatureBits.LAYERING);
         require(id != ImageHeaderMethods.HEAD && protection < ImageSnapshot.PROTECTIONS, Errno.EINVAL);
         ImageSnapshot.get(object, id).withProtection(protection).store(object);
     }

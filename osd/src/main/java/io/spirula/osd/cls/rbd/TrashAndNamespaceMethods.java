@@ -7,6 +7,7 @@ import static io.spirula.osd.cls.ClassMethodHelpers.require;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.rbd.TrashEntry;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethodContext;
@@ -39,10 +40,10 @@ final class TrashAndNamespaceMethods {
     private static void add(ClassMethodContext object, Decoder in) {
         object.create();
         Bytes id = in.name();
-        TrashedImage image = in.get(TrashedImage.CODEC);
+        TrashEntry image = in.get(TrashEntry.CODEC);
         require(RbdDirectoryMethods.isValidId(id), Errno.EINVAL);
-        require(OmapAccess.find(object, OmapAccess.key(IMAGE, id), TrashedImage.CODEC) == null, Errno.EEXIST);
-        OmapAccess.put(object, OmapAccess.key(IMAGE, id), TrashedImage.CODEC, image);
+        require(OmapAccess.find(object, OmapAccess.key(IMAGE, id), TrashEntry.CODEC) == null, Errno.EEXIST);
+        OmapAccess.put(object, OmapAccess.key(IMAGE, id), TrashEntry.CODEC, image);
     }
 
     private static void removeExisting(ClassMethodContext object, Bytes key) {
@@ -52,7 +53,7 @@ final class TrashAndNamespaceMethods {
 
     private static void list(ClassMethodContext object, Decoder in, Encoder out) {
         OmapAccess.encode(
-                OmapAccess.ListRequest.decode(in).read(object, IMAGE, TrashedImage.CODEC), TrashedImage.CODEC, out);
+                OmapAccess.ListRequest.decode(in).read(object, IMAGE, TrashEntry.CODEC), TrashEntry.CODEC, out);
     }
 
     /**
@@ -63,10 +64,10 @@ final class TrashAndNamespaceMethods {
         Bytes key = OmapAccess.key(IMAGE, in.name());
         int state = in.u8();
         int expected = in.u8();
-        TrashedImage old = OmapAccess.get(object, key, TrashedImage.CODEC);
+        TrashEntry old = OmapAccess.get(object, key, TrashEntry.CODEC);
         if (old.state() == expected) {
-            TrashedImage changed = new TrashedImage(old.source(), old.name(), old.deleted(), old.kept(), state);
-            OmapAccess.put(object, key, TrashedImage.CODEC, changed);
+            TrashEntry changed = new TrashEntry(old.source(), old.name(), old.deleted(), old.keptUntil(), state);
+            OmapAccess.put(object, key, TrashEntry.CODEC, changed);
         } else {
             require(old.state() == state, Errno.ESTALE);
         }

@@ -1,4 +1,4 @@
-package io.spirula.osd.cls.rbd;
+package io.spirula.common.rbd;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -13,14 +13,14 @@ import java.time.Instant;
  * @param mirrorUuid the identity of the pool there, or empty if it is not known yet
  * @param seen when a daemon of that cluster last reported. Ceph: cls::rbd::MirrorPeer.
  */
-record MirrorPeer(Bytes uuid, Bytes site, Bytes client, int direction, Bytes mirrorUuid, Instant seen) {
+public record MirrorPeer(Bytes uuid, Bytes site, Bytes client, int direction, Bytes mirrorUuid, Instant seen) {
     /** The mirroring direction rx-only: this cluster replicates the peer's images. */
-    static final int RECEIVE = 0;
+    public static final int RECEIVE = 0;
 
-    static final int SEND = 1;
-    static final int BOTH = 2;
+    public static final int SEND = 1;
+    public static final int BOTH = 2;
 
-    static final Codec<MirrorPeer> CODEC = Codec.struct(
+    public static final Codec<MirrorPeer> CODEC = Codec.struct(
             2,
             1,
             (p, out) -> out.bytes(p.uuid)
@@ -42,21 +42,21 @@ record MirrorPeer(Bytes uuid, Bytes site, Bytes client, int direction, Bytes mir
                 : new MirrorPeer(uuid, site, client, BOTH, Bytes.EMPTY, Instant.EPOCH);
     }
 
-    boolean isValid() {
+    public boolean isValid() {
         return !uuid.isEmpty()
                 && !site.isEmpty()
                 && (direction == SEND || (direction == RECEIVE || direction == BOTH) && !client.isEmpty());
     }
 
-    MirrorPeer withSite(Bytes changed) {
+    public MirrorPeer withSite(Bytes changed) {
         return new MirrorPeer(uuid, changed, client, direction, mirrorUuid, seen);
     }
 
-    MirrorPeer withClient(Bytes changed) {
+    public MirrorPeer withClient(Bytes changed) {
         return new MirrorPeer(uuid, site, changed, direction, mirrorUuid, seen);
     }
 
-    MirrorPeer withDirection(int changed) {
+    public MirrorPeer withDirection(int changed) {
         return new MirrorPeer(uuid, site, client, changed, mirrorUuid, seen);
     }
 
@@ -64,7 +64,7 @@ record MirrorPeer(Bytes uuid, Bytes site, Bytes client, int direction, Bytes mir
      * Returns a copy updated for a {@code mirror_peer_ping}: with the mirror UUID and last-seen time, and rx-only
      * changed to rx-tx.
      */
-    MirrorPeer reported(Bytes newMirrorUuid, Instant now) {
+    public MirrorPeer reported(Bytes newMirrorUuid, Instant now) {
         return new MirrorPeer(uuid, site, client, direction == RECEIVE ? BOTH : direction, newMirrorUuid, now);
     }
 }

@@ -1,17 +1,24 @@
-package io.spirula.tools.rbd;
+package io.spirula.rbd.internal;
 
-import io.spirula.rbd.Image;
-import io.spirula.rbd.Rbd;
 import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An argument of the form {@code [POOL/[NAMESPACE/]]IMAGE[@SNAPSHOT]}. Parts that it omits are empty. */
-record ImageSpec(String pool, String namespace, String image, String snapshot) {
-    private static final Pattern SYNTAX = Pattern.compile("(?:([^/@]+)/(?:([^/@]+)/)?)?([^/@]+)(?:@([^/@]+))?");
+/**
+ * An image as commands name it: {@code [POOL/[NAMESPACE/]]IMAGE[@SNAPSHOT]}. Omitted parts are empty. The parsers throw
+ * IllegalArgumentException for a text of another form.
+ *
+ * @param image the image's name, or its id if it is in the trash
+ */
+public record ImageSpec(String pool, String namespace, String image, String snapshot) {
+    private static final Pattern SYNTAX = Pattern.compile("(?:([^/]+)/(?:([^/]+)/)?)?([^/@]+)(?:@([^/@]+))?");
 
-    static ImageSpec parse(String text) {
+    public ImageSpec(String pool, String namespace, String image) {
+        this(pool, namespace, image, "");
+    }
+
+    public static ImageSpec parse(String text) {
         Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException("'" + text + "' is not of the form [POOL/[NAMESPACE/]]IMAGE[@SNAPSHOT]");
@@ -20,7 +27,7 @@ record ImageSpec(String pool, String namespace, String image, String snapshot) {
         return new ImageSpec(part.apply(1), part.apply(2), part.apply(3), part.apply(4));
     }
 
-    static ImageSpec ofImage(String text) {
+    public static ImageSpec ofImage(String text) {
         ImageSpec spec = parse(text);
         if (!spec.snapshot.isEmpty()) {
             throw new IllegalArgumentException("this command takes an image, but '" + text + "' is a snapshot");
@@ -28,7 +35,7 @@ record ImageSpec(String pool, String namespace, String image, String snapshot) {
         return spec;
     }
 
-    static ImageSpec ofSnapshot(String text) {
+    public static ImageSpec ofSnapshot(String text) {
         ImageSpec spec = parse(text);
         if (spec.snapshot.isEmpty()) {
             throw new IllegalArgumentException("this command takes IMAGE@SNAPSHOT, but '" + text + "' has no snapshot");
@@ -37,12 +44,14 @@ record ImageSpec(String pool, String namespace, String image, String snapshot) {
     }
 
     /** Parses {@code [POOL[/NAMESPACE]]}. */
-    static ImageSpec ofPool(String text) {
+    public static ImageSpec ofPool(String text) {
         String[] parts = text.split("/", 2);
         return new ImageSpec(parts[0], parts.length > 1 ? parts[1] : "", "", "");
     }
 
-    Image openForReading(Rbd images) {
-        return snapshot.isEmpty() ? images.openReadOnly(image) : images.openSnapshot(image, snapshot);
+    @Override
+    public String toString() {
+        return pool + "/" + (namespace.isEmpty() ? "" : namespace + "/") + image
+                + (snapshot.isEmpty() ? "" : "@" + snapshot);
     }
 }

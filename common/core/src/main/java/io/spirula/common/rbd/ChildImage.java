@@ -1,4 +1,4 @@
-package io.spirula.osd.cls.rbd;
+package io.spirula.common.rbd;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -8,11 +8,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Identifies an rbd image that was cloned from a snapshot. Ceph: cls::rbd::ChildImageSpec. */
-record ChildImage(long pool, Bytes namespace, Bytes image) implements Comparable<ChildImage> {
-    static final Codec<ChildImage> CODEC =
+public record ChildImage(long pool, Bytes namespace, Bytes image) implements Comparable<ChildImage> {
+    public static final Codec<ChildImage> CODEC =
             Codec.struct(2, 1, (c, out) -> out.u64(c.pool).bytes(c.image).bytes(c.namespace), ChildImage::decode);
 
-    static final Codec<SortedSet<ChildImage>> SET =
+    public static final Codec<SortedSet<ChildImage>> SET =
             Codec.of((all, out) -> out.list(all, CODEC::encode), in -> new TreeSet<>(in.list(CODEC::decode)));
 
     private static final Comparator<ChildImage> ORDER = Comparator.comparingLong(ChildImage::pool)

@@ -1,4 +1,4 @@
-package io.spirula.osd.cls.rbd;
+package io.spirula.common.rbd;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -9,11 +9,14 @@ import io.spirula.common.encoding.Codec;
  * @param globalId the id that the image has in all clusters
  * @param mode journal-based or snapshot-based mirroring. Ceph: cls::rbd::MirrorImage.
  */
-record MirrorImage(Bytes globalId, int state, int mode) {
-    static final int DISABLING = 0;
-    static final int ENABLED = 1;
+public record MirrorImage(Bytes globalId, int state, int mode) {
+    public static final int DISABLING = 0;
+    public static final int ENABLED = 1;
 
-    static final Codec<MirrorImage> CODEC = Codec.struct(
+    /** The mode of snapshot-based mirroring. */
+    public static final int BY_SNAPSHOTS = 1;
+
+    public static final Codec<MirrorImage> CODEC = Codec.struct(
             2,
             1,
             (image, out) -> out.bytes(image.globalId).u8(image.state).u8(image.mode),

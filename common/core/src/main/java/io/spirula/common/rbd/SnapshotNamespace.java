@@ -1,9 +1,10 @@
-package io.spirula.osd.cls.rbd;
+package io.spirula.common.rbd;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.SortedCollections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,7 +14,7 @@ import java.util.TreeSet;
  * The namespace of an rbd snapshot: user, group, trash or mirror. Snapshots in different namespaces may have the same
  * name. Ceph: cls::rbd::SnapshotNamespace.
  */
-sealed interface SnapshotNamespace {
+public sealed interface SnapshotNamespace {
     int USER = 0;
     int GROUP = 1;
     int TRASH = 2;
@@ -36,18 +37,25 @@ sealed interface SnapshotNamespace {
                 case Group g -> body.u64(g.pool).bytes(g.group).bytes(g.snapshot);
                 case Trash t -> body.bytes(t.name).u32(t.originalType);
                 case Mirror m -> m.encodeBody(body);
-                case User _, Unknown _ -> {}
+                case User user -> {}
+                case Unknown unknown -> {}
             }
         });
     }
 
+    default Bytes toBytes() {
+        Encoder out = new Encoder();
+        encode(out);
+        return out.toBytes();
+    }
+
     default int type() {
         return switch (this) {
-            case User _ -> USER;
-            case Group _ -> GROUP;
-            case Trash _ -> TRASH;
-            case Mirror _ -> MIRROR;
-            case Unknown _ -> -1;
+            case User user -> USER;
+            case Group group -> GROUP;
+            case Trash trash -> TRASH;
+            case Mirror mirror -> MIRROR;
+            case Unknown unknown -> -1;
         };
     }
 
@@ -89,7 +97,19 @@ sealed interface SnapshotNamespace {
             long copiedObjects,
             SortedMap<Long, Long> snapshots)
             implements SnapshotNamespace {
+        private static final int PRIMARY = 0;
         private static final int NON_PRIMARY = 2;
+
+        /** Returns the namespace of a new snapshot of a primary image, which is still incomplete. */
+        public static Mirror ofPrimary(List<String> peers) {
+            SortedSet<Bytes> ids = new TreeSet<>(peers.stream().map(Bytes::of).toList());
+            return new Mirror(PRIMARY, false, ids, Bytes.EMPTY, SnapshotDescription.HEAD, 0, new TreeMap<>());
+        }
+
+        /** Returns whether the image was primary, and was not being demoted, when it got this snapshot. */
+        public boolean isPrimary() {
+            return state == PRIMARY;
+        }
 
         static Mirror decodeBody(Decoder in) {
             return new Mirror(
@@ -103,17 +123,17 @@ sealed interface SnapshotNamespace {
         }
 
         /** Returns whether this is a non-primary mirror snapshot, demoted or not. */
-        boolean isNonPrimary() {
+        public boolean isNonPrimary() {
             return state == NON_PRIMARY || state == NON_PRIMARY + 1;
         }
 
-        Mirror withoutPeer(Bytes peer) {
+        public Mirror withoutPeer(Bytes peer) {
             SortedSet<Bytes> others = new TreeSet<>(peers);
             others.remove(peer);
             return new Mirror(state, complete, others, primary, primarySnapshot, copiedObjects, snapshots);
         }
 
-        Mirror withProgress(boolean nowComplete, long objects) {
+        public Mirror withProgress(boolean nowComplete, long objects) {
             return new Mirror(
                     state,
                     nowComplete,
@@ -135,7 +155,7 @@ sealed interface SnapshotNamespace {
         }
     }
 
-    /** A snapshot namespace of a newer Ceph release, which this OSD cannot decode. */
+    /** A snapshot namespace of a newer Ceph release, which Spirula cannot decode. */
     record Unknown() implements SnapshotNamespace {}
 
     /** Decodes a map from snapshot ids to snapshot ids, sorted as unsigned numbers as in Ceph. */

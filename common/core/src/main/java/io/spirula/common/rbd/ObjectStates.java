@@ -1,4 +1,4 @@
-package io.spirula.osd.cls.rbd;
+package io.spirula.common.rbd;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -7,58 +7,63 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An rbd object map: the state of each data object of an image, in two bits. States other than {@link #EXISTS_CLEAN}
  * are updated before the data, so an object that is absent here is absent in the pool. The encoding has a header with
  * the number of objects, the states, and a footer with checksums. Ceph: BitVector&lt;2&gt;.
  */
-final class ObjectMap {
-    static final int EXISTS = 1;
+public final class ObjectStates {
+    public static final int NONEXISTENT = 0;
+    public static final int EXISTS = 1;
+
+    /** The object is being removed. */
+    public static final int PENDING = 2;
     /** The object exists and has not changed since the last snapshot. */
-    static final int EXISTS_CLEAN = 3;
+    public static final int EXISTS_CLEAN = 3;
 
     /** The length in bytes of the encoded object map's header, which precedes the object states. */
-    static final int HEADER = 18;
+    public static final int HEADER = 18;
     /** The size in bytes of the blocks of the object map, each of which has its own CRC. */
-    static final int BLOCK = 4096;
+    public static final int BLOCK = 4096;
 
     /** The codec of object maps. It always writes CRCs, and accepts maps without them. */
-    static final Codec<ObjectMap> CODEC = Codec.of((map, out) -> map.encode(out, true), ObjectMap::decode);
+    public static final Codec<ObjectStates> CODEC = Codec.of((map, out) -> map.encode(out, true), ObjectStates::decode);
 
     private static final int STATES_PER_BYTE = 4;
 
     private long size;
     private byte[] packed;
 
-    private ObjectMap(long size, byte[] packed) {
+    private ObjectStates(long size, byte[] packed) {
         this.size = size;
         this.packed = packed;
     }
 
-    static ObjectMap empty() {
-        return new ObjectMap(0, new byte[0]);
+    public static ObjectStates empty() {
+        return new ObjectStates(0, new byte[0]);
     }
 
-    long size() {
+    public long size() {
         return size;
     }
 
     /** Returns the number of bytes that hold the states of a number of objects. */
-    static long bytes(long objects) {
+    public static long bytes(long objects) {
         return Long.divideUnsigned(objects, STATES_PER_BYTE) + (objects % STATES_PER_BYTE == 0 ? 0 : 1);
     }
 
     /** Returns the index of the byte that holds an object's two state bits. */
-    static long byteOf(long object) {
+    public static long byteOf(long object) {
         return object / STATES_PER_BYTE;
     }
 
-    int get(long object) {
+    public int get(long object) {
         return packed[(int) byteOf(object)] >> shift(object) & 3;
     }
 
-    void set(long object, int state) {
+    public void set(long object, int state) {
         int index = (int) byteOf(object);
         packed[index] = (byte) (packed[index] & ~(3 << shift(object)) | state << shift(object));
     }
@@ -68,7 +73,7 @@ final class ObjectMap {
     }
 
     /** Resizes the object map. Added objects get the given state. */
-    void resize(long objects, int state) {
+    public void resize(long objects, int state) {
         long old = size;
         packed = Arrays.copyOf(packed, Math.toIntExact(bytes(objects)));
         size = objects;
@@ -81,7 +86,7 @@ final class ObjectMap {
      * Applies {@code change} to the states of the objects {@code from} (inclusive) to {@code to} (exclusive). Returns
      * whether any state has changed.
      */
-    boolean replace(long from, long to, IntUnaryOperator change) {
+    public boolean replace(long from, long to, IntUnaryOperator change) {
         return replace(packed, from, to, change);
     }
 
@@ -89,7 +94,7 @@ final class ObjectMap {
      * Applies {@code change} to the states in {@code packed}, from one index (inclusive) to another (exclusive).
      * Returns whether any state has changed.
      */
-    static boolean replace(byte[] packed, long from, long to, IntUnaryOperator change) {
+    public static boolean replace(byte[] packed, long from, long to, IntUnaryOperator change) {
         byte[] changed = new byte[256]; // each byte of four states with all of them changed
         for (int i = 0; i < changed.length; i++) {
             for (int shift = 0; shift < 8; shift += 2) {
@@ -115,11 +120,18 @@ final class ObjectMap {
     }
 
     /** Reads the number of objects from the header. */
-    static long decodeSize(Decoder in) {
+    public static long decodeSize(Decoder in) {
         return new Decoder(in.bytes()).struct(1, (body, version) -> body.u64());
     }
 
-    void encode(Encoder out, boolean withChecksums) {
+    /** Reads the states of the first {@code count} objects, without checksums. Returns null if there are fewer. */
+    public static @Nullable ObjectStates decodeFirst(Decoder in, long count) {
+        return decodeSize(in) < count
+                ? null
+                : new ObjectStates(count, in.raw((int) bytes(count)).toArray());
+    }
+
+    public void encode(Encoder out, boolean withChecksums) {
         Bytes header = header(size);
         Bytes states = Bytes.wrap(packed);
         out.bytes(header).raw(states);
@@ -135,11 +147,11 @@ final class ObjectMap {
     }
 
     /** Returns the checksum of the block that begins at {@code offset}. */
-    static int checksum(Bytes states, int offset) {
+    public static int checksum(Bytes states, int offset) {
         return states.slice(offset, Math.min(BLOCK, states.size() - offset)).crc32c(0);
     }
 
-    private static ObjectMap decode(Decoder in) {
+    private static ObjectStates decode(Decoder in) {
         long size = decodeSize(in);
         if (Long.compareUnsigned(bytes(size), in.remaining()) > 0) {
             throw new MalformedInput(
@@ -155,10 +167,10 @@ final class ObjectMap {
                 check(sums.i32(), checksum(states, offset));
             }
         }
-        return new ObjectMap(size, states.toArray());
+        return new ObjectStates(size, states.toArray());
     }
 
-    static void check(int stored, int computed) {
+    public static void check(int stored, int computed) {
         if (stored != computed) {
             throw new MalformedInput("a wrong checksum in an object map");
         }

@@ -1,4 +1,4 @@
-package io.spirula.osd.cls.rbd;
+package io.spirula.common.rbd;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -8,18 +8,18 @@ import io.spirula.common.encoding.Codec;
  *
  * @param namespace the namespace of the image within its pool
  */
-record ParentSnapshotSpec(long pool, Bytes namespace, Bytes image, long snapshot) {
+public record ParentSnapshotSpec(long pool, Bytes namespace, Bytes image, long snapshot) {
     /** The value for an image that has no parent. */
-    static final ParentSnapshotSpec NONE =
-            new ParentSnapshotSpec(-1, Bytes.EMPTY, Bytes.EMPTY, ImageHeaderMethods.HEAD);
+    public static final ParentSnapshotSpec NONE =
+            new ParentSnapshotSpec(-1, Bytes.EMPTY, Bytes.EMPTY, SnapshotDescription.HEAD);
 
-    static final Codec<ParentSnapshotSpec> CODEC = Codec.struct(
+    public static final Codec<ParentSnapshotSpec> CODEC = Codec.struct(
             1,
             1,
             (p, out) -> out.u64(p.pool).bytes(p.namespace).bytes(p.image).u64(p.snapshot),
             in -> new ParentSnapshotSpec(in.u64(), in.name(), in.name(), in.u64()));
 
-    boolean exists() {
-        return pool >= 0 && !image.isEmpty() && snapshot != ImageHeaderMethods.HEAD;
+    public boolean exists() {
+        return pool >= 0 && !image.isEmpty() && snapshot != SnapshotDescription.HEAD;
     }
 }
