@@ -151,7 +151,7 @@ final class RadosClient
         messenger =
                 environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
         monClient = new MonClient(MonClientSettings.of(config), monitors, reactor, random, messenger, auth, this);
-        objecter = new Objecter(reactor, messenger, this, Features.PACIFIC);
+        objecter = new Objecter(reactor, random, messenger, this, Features.PACIFIC);
         objecter.locate(this::location);
         daemonCommands = new DaemonCommandClient(reactor, messenger, objecter, monClient::fsid);
     }

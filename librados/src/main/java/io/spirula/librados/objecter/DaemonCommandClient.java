@@ -2,6 +2,7 @@ package io.spirula.librados.objecter;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * command is sent when its daemon can be reached, and again after its session broke.
  */
 public final class DaemonCommandClient {
-    private static final Duration RETRY = Duration.ofMillis(250);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofMillis(250));
 
     /** @param maySend is asked right before each attempt; after a refusal, the command only waits for its timeout */
     public record Request(String json, Bytes input, Duration timeout, BooleanSupplier maySend) {}
@@ -200,7 +201,7 @@ public final class DaemonCommandClient {
     private void retrySoon() {
         if (!retrying) {
             retrying = true;
-            reactor.schedule(RETRY, () -> {
+            reactor.schedule(RETRY.jittered(objecter.random), () -> {
                 retrying = false;
                 sendWhatCanBeSent();
             });

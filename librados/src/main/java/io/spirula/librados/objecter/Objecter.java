@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class Objecter {
     private static final int FROM_REPLICAS = OsdOp.FLAG_BALANCE_READS | OsdOp.FLAG_LOCALIZE_READS;
 
     final Reactor reactor;
+    final RandomGenerator random;
     private final OsdMapSource maps;
     private final long features;
 
@@ -70,8 +72,9 @@ public final class Objecter {
      *
      * @param features the features that are announced to OSDs
      */
-    public Objecter(Reactor reactor, Messenger messenger, OsdMapSource maps, long features) {
+    public Objecter(Reactor reactor, RandomGenerator random, Messenger messenger, OsdMapSource maps, long features) {
         this.reactor = reactor;
+        this.random = random;
         this.maps = maps;
         this.features = features;
         mapWaiters = new OsdMapWaiters(reactor);

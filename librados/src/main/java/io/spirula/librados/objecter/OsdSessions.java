@@ -1,5 +1,6 @@
 package io.spirula.librados.objecter;
 
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.msgr.Connection;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * when the map has the OSD down or at another address.
  */
 final class OsdSessions {
-    private static final Duration REOPEN_PAUSE_MAX = Duration.ofSeconds(2);
+    private static final RetryBackoff REOPEN = RetryBackoff.doubling(Duration.ofMillis(200), Duration.ofSeconds(2));
 
     private final Messenger messenger;
     private final Objecter objecter;
@@ -77,10 +78,9 @@ final class OsdSessions {
                 // An OSD that died is soon marked down, so a newer map is requested. Meanwhile the OSD may come back.
                 objecter.requestNewerMap();
             }
-            long pauseMs = session.failures++ == 0
-                    ? 0
-                    : Math.min(50L << Math.min(session.failures, 10), REOPEN_PAUSE_MAX.toMillis());
-            objecter.reactor.schedule(Duration.ofMillis(pauseMs), () -> reopen(session));
+            int earlier = session.failures++;
+            Duration pause = earlier == 0 ? Duration.ZERO : REOPEN.jittered(earlier - 1, objecter.random);
+            objecter.reactor.schedule(pause, () -> reopen(session));
         }
         return true;
     }

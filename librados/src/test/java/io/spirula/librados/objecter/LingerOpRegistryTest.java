@@ -41,7 +41,7 @@ class LingerOpRegistryTest {
     private final FakeReactor reactor = new FakeReactor();
     private final FakeMessenger messenger = new FakeMessenger(reactor);
     private final List<Integer> mapRequests = new ArrayList<>();
-    private final Objecter objecter = new Objecter(reactor, messenger, new Monitors(), 0x77);
+    private final Objecter objecter = new Objecter(reactor, () -> 0, messenger, new Monitors(), 0x77);
     private final List<String> heard = new ArrayList<>();
     private OsdMap map = TestMaps.withPrimary(10, 0);
 

@@ -48,7 +48,7 @@ class ObjecterTest {
     private final FakeReactor reactor = new FakeReactor();
     private final FakeMessenger messenger = new FakeMessenger(reactor);
     private final Monitors monitors = new Monitors();
-    private final Objecter objecter = new Objecter(reactor, messenger, monitors, 0x77);
+    private final Objecter objecter = new Objecter(reactor, () -> 0, messenger, monitors, 0x77);
     private final List<Outcome> outcomes = new ArrayList<>();
     private OsdMap map = TestMaps.withPrimary(10, 0);
 

@@ -134,7 +134,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         monitors = new MonClient(impatient, env.monitors(), reactor, env.random(), messenger, auth, this);
         log = new ClusterLogClient(
                 name, messenger::self, messenger::addrs, reactor, ClusterLogClient.BATCH_INTERVAL, monitors);
-        services = new RankMonRequestSender(reactor, messenger, monitors, log);
+        services = new RankMonRequestSender(reactor, env.random(), messenger, monitors, log);
         reports = new MgrReporter(env.config(), reactor, messenger, monitors, counters);
         beacon = new BeaconSender(env, reactor, monitors, () -> rank == null ? List.of() : rank.health());
         new AdminCommands(env.config(), counters).register(commands);

@@ -10,6 +10,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +42,13 @@ import org.slf4j.LoggerFactory;
 final class RankMonRequestSender implements RankClusterAccess, OsdMapSource {
     private static final Logger LOG = LoggerFactory.getLogger(RankMonRequestSender.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofSeconds(5));
 
     final Objecter objecter;
     final PeerRankConnections links;
 
     private final Reactor reactor;
+    private final RandomGenerator random;
     private final MonClient monitors;
     private final ClusterLog log;
     private final AuditLog audit;
@@ -53,14 +56,16 @@ final class RankMonRequestSender implements RankClusterAccess, OsdMapSource {
     private final Map<RemoveSnaps, Runnable> removals = new LinkedHashMap<>();
     private MdsMap mdsMap = MdsMap.EMPTY;
 
-    RankMonRequestSender(Reactor reactor, Messenger messenger, MonClient monitors, ClusterLogClient log) {
+    RankMonRequestSender(
+            Reactor reactor, RandomGenerator random, Messenger messenger, MonClient monitors, ClusterLogClient log) {
         audit = new AuditLog(reactor.clock(), log);
         logLimit = new LogRateLimiter(reactor.clock());
         this.reactor = reactor;
+        this.random = random;
         this.monitors = monitors;
         this.log = log;
         links = new PeerRankConnections(messenger, reactor.clock());
-        objecter = new Objecter(reactor, messenger, this, Features.PACIFIC);
+        objecter = new Objecter(reactor, random, messenger, this, Features.PACIFIC);
     }
 
     void follow(MdsMap map) {
@@ -93,7 +98,7 @@ final class RankMonRequestSender implements RankClusterAccess, OsdMapSource {
             if (failure == null) {
                 reactor.execute(then);
             } else {
-                reactor.schedule(RETRY_DELAY, () -> withNewestOsdMap(then));
+                reactor.schedule(RETRY.jittered(random), () -> withNewestOsdMap(then));
             }
         });
     }
@@ -111,7 +116,7 @@ final class RankMonRequestSender implements RankClusterAccess, OsdMapSource {
             } else {
                 String why = failure == null ? outcome.status() : failure.getMessage();
                 LOG.warn("cannot blocklist {}: {}", client, why);
-                reactor.schedule(RETRY_DELAY, () -> blocklist(client, then));
+                reactor.schedule(RETRY.jittered(random), () -> blocklist(client, then));
             }
         });
     }
@@ -128,7 +133,7 @@ final class RankMonRequestSender implements RankClusterAccess, OsdMapSource {
     private void sendUntilConfirmed(RemoveSnaps request) {
         if (removals.containsKey(request)) {
             monitors.send(request);
-            reactor.schedule(RETRY_DELAY, () -> sendUntilConfirmed(request));
+            reactor.schedule(RETRY.jittered(random), () -> sendUntilConfirmed(request));
         }
     }
 

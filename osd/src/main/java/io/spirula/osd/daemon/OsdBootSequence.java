@@ -2,6 +2,7 @@ package io.spirula.osd.daemon;
 
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.message.osd.OsdBoot;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class OsdBootSequence {
     private static final Logger LOG = LoggerFactory.getLogger(OsdBootSequence.class);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration AGAIN = Duration.ofSeconds(5);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofSeconds(5));
     private static final Duration HEALTH_CHECK = Duration.ofSeconds(1);
     /** Every feature bit of pacific. Ceph: CEPH_FEATURES_ALL. */
     private static final long FEATURES = 0x3f01cfbffffdffffL;
@@ -117,11 +118,11 @@ final class OsdBootSequence {
             }
             if (failure != null) {
                 LOG.warn("can't get the newest OSD map's epoch from the monitors: {}", failure.getMessage());
-                core.reactor.schedule(AGAIN, this::startIfWaiting);
+                core.reactor.schedule(RETRY.jittered(core.random), this::startIfWaiting);
             } else if (core.map().epoch() == 0
                     || Integer.compareUnsigned(core.map().epoch(), (int) versions.newest()) < 0) {
                 core.askForMaps();
-                core.reactor.schedule(AGAIN, this::startIfWaiting);
+                core.reactor.schedule(RETRY.jittered(core.random), this::startIfWaiting);
             } else {
                 place();
             }
@@ -261,7 +262,7 @@ final class OsdBootSequence {
                 core.network.heartbeatFront().addrs(),
                 metadata(),
                 FEATURES));
-        core.reactor.schedule(AGAIN, () -> {
+        core.reactor.schedule(RETRY.jittered(core.random), () -> {
             if (phase == Phase.BOOTING) {
                 send();
             }

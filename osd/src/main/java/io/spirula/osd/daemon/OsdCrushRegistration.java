@@ -8,6 +8,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.monclient.MonCommandResult;
 import io.spirula.osd.location.CrushLocation;
 import io.spirula.osd.location.LocationHook;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class OsdCrushRegistration {
     private static final Logger LOG = LoggerFactory.getLogger(OsdCrushRegistration.class);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration AGAIN = Duration.ofSeconds(5);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofSeconds(5));
     /** The timeout that applies if crush_location_hook_timeout is 0. Ceph waits forever in that case. */
     private static final Duration HOOK_TIMEOUT_MAX = Duration.ofHours(1);
 
@@ -121,7 +122,7 @@ final class OsdCrushRegistration {
         Futures.whenDone(answer, core.reactor, (outcome, failure) -> {
             if (failure != null) {
                 LOG.warn("'{}' failed, trying again: {}", step.prefix(), failure.getMessage());
-                core.reactor.schedule(AGAIN, () -> command(step, next));
+                core.reactor.schedule(RETRY.jittered(core.random), () -> command(step, next));
             } else {
                 next.accept(outcome);
             }

@@ -1,5 +1,6 @@
 package io.spirula.osd.daemon;
 
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddrs;
@@ -19,15 +20,10 @@ record PeerSessionResetHandler(OsdCore core, OsdBootSequence boot) {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSessionResetHandler.class);
     /**
      * The time that this OSD waits for a new OSD map after it has lost the session with a peer. Without such a map, it
-     * then asks the monitors to mark it down, which forces a new interval.
+     * then asks the monitors to mark it down, which forces a new interval. It repeats that request at growing
+     * intervals.
      */
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
-
-    /**
-     * The longest pause between this OSD's repeated requests to be marked down. Each pause is twice as long as the one
-     * before, up to this limit.
-     */
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(32);
+    private static final RetryBackoff PAUSES = RetryBackoff.doubling(Duration.ofSeconds(2), Duration.ofSeconds(32));
 
     /**
      * Handles a session that this OSD has closed because of an error, such as a malformed message. Connects again,
@@ -45,7 +41,7 @@ record PeerSessionResetHandler(OsdCore core, OsdBootSequence boot) {
         EntityAddrs peer = connection.peerAddrs();
         LOG.warn("osd.{}: the OSD at {} has lost its session with this one", core.whoami, peer);
         if (core.peers.sessionLost(connection)) {
-            bootAgain(peer, FIRST_PAUSE);
+            bootAgain(peer, 0);
         }
     }
 
@@ -53,21 +49,22 @@ record PeerSessionResetHandler(OsdCore core, OsdBootSequence boot) {
      * Asks the monitors to mark this OSD down, until it has a new address or the peer is gone. The monitors may ignore
      * that for hours, for example because of the flag nodown.
      */
-    private void bootAgain(EntityAddrs peer, Duration pause) {
+    private void bootAgain(EntityAddrs peer, int retries) {
+        Duration pause = PAUSES.delay(retries);
         core.reactor.schedule(pause, () -> {
             if (!core.peers.hasLostSession(peer)) {
                 return;
             }
             boolean up = isUp(peer);
-            if (!up && pause.equals(MAX_PAUSE)) { // before, this OSD may not have the map yet in which the peer is up
+            // Before, this OSD may not have the map yet in which the peer is up.
+            if (!up && pause.equals(PAUSES.max())) {
                 core.peers.forgetLostSession(peer);
                 return;
             }
             if (up && boot.isActive()) {
                 core.askToBeMarkedDown(false);
             }
-            Duration next = pause.multipliedBy(2);
-            bootAgain(peer, next.compareTo(MAX_PAUSE) < 0 ? next : MAX_PAUSE);
+            bootAgain(peer, retries + 1);
         });
     }
 

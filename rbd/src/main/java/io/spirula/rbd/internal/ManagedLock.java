@@ -4,6 +4,7 @@ import static io.spirula.rbd.internal.ImageHeader.HEAD;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.pg.LockInfo;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.IoCtx;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ManagedLock {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedLock.class);
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofSeconds(1));
 
     /** The time for which a released lock is left to the client that has asked for it. */
     private static final Duration HANDOVER = Duration.ofMillis(200);
@@ -80,7 +81,7 @@ final class ManagedLock {
                 if (peers.requestLock(watch.cookie()) == -Errno.EROFS) {
                     throw failure(Errno.EROFS, lock, "it does not share the image");
                 }
-                pool.await(peerEvent, RETRY);
+                pool.await(peerEvent, RETRY.jittered(pool.random()));
             }
         }
         isOwned = true;

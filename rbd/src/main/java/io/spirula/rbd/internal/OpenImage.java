@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.rbd.FeatureBits;
 import io.spirula.common.rbd.SnapshotDescription;
 import io.spirula.common.rbd.TrashEntry;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OpenImage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenImage.class);
-    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofSeconds(5));
 
     /** The limits of the notifications that wait for their answers. Any writer of the image can send them. */
     private static final int DEFERRED_MAX = 256;
@@ -285,7 +286,7 @@ public final class OpenImage implements AutoCloseable {
                 (done, error) -> {
                     if (error != null
                             && RadosException.of(error).is(Errno.ETIMEDOUT)) { // The next call reports other errors.
-                        IoCtxRuntime.reactor(pool.io()).schedule(RETRY, this::renewWatchSoon);
+                        IoCtxRuntime.reactor(pool.io()).schedule(RETRY.jittered(pool.random()), this::renewWatchSoon);
                     }
                 });
     }

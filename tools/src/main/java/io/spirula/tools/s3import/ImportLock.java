@@ -1,6 +1,7 @@
 package io.spirula.tools.s3import;
 
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.NamedDocumentStore;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ final class ImportLock implements AutoCloseable {
     private static final int RENEWAL_SECONDS = 3;
     private static final Duration ABANDONED = Duration.ofSeconds(20);
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
-    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofMillis(250));
 
     /** The lock's document as this import has last written it. */
     private record Held(NamedDocumentStore settings, String token) {}
@@ -48,10 +50,10 @@ final class ImportLock implements AutoCloseable {
     synchronized void acquire(Bucket bucket) {
         NamedDocumentStore settings = context.gateway().settings(bucket);
         Clock clock = context.gateway().clock();
-        long startNanos = clock.nanoTime();
-        long changedNanos = startNanos;
+        RetryBackoff.Retries retries = RETRY.start(clock, ThreadLocalRandom.current(), WAIT_MAX);
+        long changedNanos = clock.nanoTime();
         String seen = null;
-        for (int round = 0; ; round++) {
+        while (true) {
             long nowNanos = clock.nanoTime();
             String token = context.await(() -> settings.find(ConfigurationImport.KIND, NAME));
             if (!Objects.equals(token, seen)) {
@@ -61,13 +63,13 @@ final class ImportLock implements AutoCloseable {
             if ((token == null || nowNanos - changedNanos > ABANDONED.toNanos()) && take(settings, token)) {
                 break;
             }
-            if (nowNanos - startNanos > WAIT_MAX.toNanos()) {
+            if (retries.isExpired()) {
                 throw new CancellationException("another import of the bucket is running");
             }
-            if (round == 0) {
+            if (retries.count() == 0) {
                 report.note("waiting for another import of the bucket to end");
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            LockSupport.parkNanos(retries.next().toNanos());
             report.requireRunning();
         }
         // A renewal reports its own failure, and the timer's shutdown ends the renewals.

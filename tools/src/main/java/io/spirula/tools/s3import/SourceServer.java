@@ -3,7 +3,9 @@ package io.spirula.tools.s3import;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.http.client.UnverifiedTls;
+import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.xml.XmlElement;
@@ -16,6 +18,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -33,8 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SourceServer {
     private static final int DOCUMENT_BYTES_MAX = 8 << 20;
     private static final int ERROR_BYTES_MAX = 4096;
-    private static final Duration PAUSE_FIRST = Duration.ofMillis(100);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+    private static final RetryBackoff RETRY = RetryBackoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final String EMPTY_HASH = Hmac.hash("");
     private static final Pattern ERROR_FIELD = Pattern.compile("<(?:Code|Message)>([^<]{1,300})");
 
@@ -130,16 +132,18 @@ public final class SourceServer {
      * Repeats a step that fails temporarily, with growing pauses, until the timeout has passed since it first failed.
      */
     <T> T retry(Supplier<T> step) {
-        long firstFailureNanos = 0;
-        for (int attempt = 0; ; attempt++) {
+        RetryBackoff.Retries retries = null;
+        while (true) {
             try {
                 return step.get();
             } catch (SourceException e) {
-                firstFailureNanos = attempt == 0 ? System.nanoTime() : firstFailureNanos;
-                if (!e.isTemporary() || System.nanoTime() - firstFailureNanos > timeout.toNanos()) {
+                if (retries == null) {
+                    retries = RETRY.start(NettyReactor.SYSTEM_CLOCK, ThreadLocalRandom.current(), timeout);
+                }
+                if (!e.isTemporary() || retries.isExpired()) {
                     throw e;
                 }
-                LockSupport.parkNanos(Math.min(PAUSE_FIRST.toNanos() << Math.min(attempt, 10), PAUSE_MAX.toNanos()));
+                LockSupport.parkNanos(retries.next().toNanos());
             }
         }
     }

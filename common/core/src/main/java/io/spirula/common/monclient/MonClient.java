@@ -4,6 +4,7 @@ import io.spirula.common.auth.AuthException;
 import io.spirula.common.auth.CephxClientAuthenticator;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.CommandReply;
@@ -73,6 +74,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
 
     private final MonClientSettings settings;
     private final Reactor reactor;
+    private final RandomGenerator random;
     private final Messenger messenger;
     private final CephxClientAuthenticator auth;
     private final MonClientListener listener;
@@ -117,6 +119,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         this.settings = settings;
         this.monitors = List.copyOf(monitors);
         this.reactor = reactor;
+        this.random = random;
         order = new MonHuntOrder(random);
         this.messenger = messenger;
         this.auth = auth;
@@ -503,10 +506,7 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         findings.nextRound();
         List<MonInfo> candidates = order.next(reachable(), settings.parallelHunt());
         List<Connection> tried = new ArrayList<>();
-        double growth = Math.pow(1.5, Math.min(round, 20));
-        Duration roundTimeout = Duration.ofMillis(Math.min(
-                (long) (settings.huntInterval().toMillis() * growth),
-                settings.huntIntervalMax().toMillis()));
+        Duration roundTimeout = new RetryBackoff(settings.huntInterval(), settings.huntIntervalMax(), 1.5).delay(round);
         // Set the state first, because a simulated network may answer during connect().
         state = new State.Hunting(tried, round, reactor.schedule(roundTimeout, () -> {
             lastError = "no answer from " + addresses(candidates);
@@ -539,8 +539,8 @@ public final class MonClient implements ClusterLogClient.MonChannel {
      * Returns the backoff before the next round of the hunt, after all monitors of the last round refused this client.
      */
     private Duration pauseAfter(int round) {
-        return Duration.ofMillis(
-                Math.min(100L << Math.min(round, 10), settings.huntInterval().toMillis()));
+        return RetryBackoff.doubling(Duration.ofMillis(100), settings.huntInterval())
+                .jittered(round, random);
     }
 
     private Reactor.Timer scheduleTick() {

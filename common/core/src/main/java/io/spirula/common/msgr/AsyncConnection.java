@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.EntityAddr;
@@ -35,8 +36,7 @@ final class AsyncConnection implements Connection {
     }
 
     private static final int MAX_QUEUED = 1_000_000;
-    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(200);
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
+    private static final RetryBackoff RECONNECT = RetryBackoff.doubling(Duration.ofMillis(200), Duration.ofSeconds(15));
 
     /**
      * The longest time for which the acknowledgement of a received message is delayed, in the hope that an outgoing
@@ -54,7 +54,7 @@ final class AsyncConnection implements Connection {
     private State state = State.CONNECTING;
     private @Nullable ProtocolV2 protocol;
     private Reactor.Timer retry = () -> {};
-    private Duration backoff = Duration.ZERO;
+    private int retries;
 
     private @Nullable AuthenticatedPeer authenticated;
     private @Nullable ConnectionFailure failure;
@@ -358,7 +358,7 @@ final class AsyncConnection implements Connection {
 
     private void ready(ProtocolV2 link) {
         state = State.READY;
-        backoff = Duration.ZERO;
+        retries = 0;
         lastKeepaliveAckNanos = messenger.reactor().clock().nanoTime();
         link.established();
         if (keepaliveDue) {
@@ -537,7 +537,7 @@ final class AsyncConnection implements Connection {
                 abandon();
             } else {
                 // The dispatcher usually connects again immediately. The delay prevents a busy loop.
-                retryAfter(INITIAL_BACKOFF, () -> abandon());
+                retryAfter(RECONNECT.jittered(messenger.random()), () -> abandon());
             }
             return;
         }
@@ -548,18 +548,11 @@ final class AsyncConnection implements Connection {
             opening.resumeNext();
             connect();
         } else {
-            backoff = nextBackoff();
+            Duration backoff =
+                    state == State.WAIT ? RECONNECT.max() : RECONNECT.jittered(retries++, messenger.random());
             opening.resumeNext();
             retryAfter(backoff, this::connect);
         }
-    }
-
-    private Duration nextBackoff() {
-        if (state == State.WAIT) {
-            return MAX_BACKOFF;
-        }
-        Duration next = backoff.isZero() ? INITIAL_BACKOFF : backoff.multipliedBy(2);
-        return next.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : next;
     }
 
     private void retryAfter(Duration delay, Runnable task) {

@@ -201,6 +201,10 @@ public final class AsyncMessenger implements Messenger {
         return reactor;
     }
 
+    RandomGenerator random() {
+        return random;
+    }
+
     MessengerOptions options() {
         return options;
     }

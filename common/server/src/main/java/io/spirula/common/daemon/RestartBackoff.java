@@ -1,5 +1,6 @@
 package io.spirula.common.daemon;
 
+import io.spirula.common.env.RetryBackoff;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -27,7 +28,6 @@ final class RestartBackoff {
     private static final Pattern CONTENTS = Pattern.compile("(\\d{1,9})(?: (\\d{1,15}))?");
     private static final int UNDELAYED_FAILURES = 4;
     private static final Duration FIRST_DELAY = Duration.ofMinutes(1);
-    private static final int DOUBLINGS_MAX = 20;
 
     /** The length of a run that makes all earlier failures irrelevant. */
     private static final Duration STABLE_RUN = Duration.ofHours(1);
@@ -59,8 +59,7 @@ final class RestartBackoff {
         if (failures <= UNDELAYED_FAILURES) {
             return Duration.ZERO;
         }
-        Duration doubled = FIRST_DELAY.multipliedBy(1L << Math.min(failures - UNDELAYED_FAILURES - 1, DOUBLINGS_MAX));
-        Duration delay = doubled.compareTo(longest) < 0 ? doubled : longest;
+        Duration delay = RetryBackoff.doubling(FIRST_DELAY, longest).delay(failures - UNDELAYED_FAILURES - 1);
         LOG.error(
                 "the daemon has failed {} times in a row, and waits {} min; 'systemctl restart' starts it now",
                 failures,

@@ -1,5 +1,6 @@
 package io.spirula.host.daemon;
 
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.mon.store.StoreFailure;
 import java.time.Duration;
@@ -20,7 +21,6 @@ public final class Supervisor {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
     private static final Duration USUAL_DELAY_MAX = Duration.ofSeconds(30);
     private static final Duration STABLE_RUN = Duration.ofHours(1);
-    private static final int DOUBLINGS_MAX = 22;
 
     private final Supplier<HostedDaemon> owners;
     private final HostedDaemon.Main main;
@@ -108,7 +108,7 @@ public final class Supervisor {
     }
 
     private static long doubled(int times, Duration most) {
-        return Math.min(most.toSeconds(), 1L << Math.min(times, DOUBLINGS_MAX));
+        return RetryBackoff.doubling(Duration.ofSeconds(1), most).delay(times).toSeconds();
     }
 
     /** Returns the reactors of the daemon's present run. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
 
 /**
  * Reads and writes the RADOS objects of files for a simulated CephFS client. It uses the client's own messenger, so
@@ -46,11 +47,11 @@ final class FileDataIo implements OsdMapSource {
     private int epochBarrier = 1;
     private boolean isStarted;
 
-    FileDataIo(SimCluster cluster, SimHost host, Messenger messenger, MonClient monitors) {
+    FileDataIo(SimCluster cluster, SimHost host, RandomGenerator random, Messenger messenger, MonClient monitors) {
         this.cluster = cluster;
         this.host = host;
         this.monitors = monitors;
-        objecter = new Objecter(host, messenger, this, Features.PACIFIC);
+        objecter = new Objecter(host, random, messenger, this, Features.PACIFIC);
     }
 
     /** Makes later calls wait for an OSD map. */

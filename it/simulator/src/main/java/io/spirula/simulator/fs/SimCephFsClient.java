@@ -141,7 +141,7 @@ final class SimCephFsClient implements Dispatcher, MonClientListener {
         messenger = new SimMessenger(cluster.network(), host, new EntityId(EntityType.CLIENT, -1), options, auth, null);
         var settings = MonClientSettings.of(blueprint.config(name));
         monitors = new MonClient(settings, MonInfo.unnamed(blueprint.monitors()), host, random, messenger, auth, this);
-        data = new FileDataIo(cluster, host, messenger, monitors);
+        data = new FileDataIo(cluster, host, random, messenger, monitors);
         messenger.setDispatcher(this);
         cluster.network().assignAddress(host, "10.0.3." + (number + 1)); // for a range that can be blocklisted
         host.execute(() -> {

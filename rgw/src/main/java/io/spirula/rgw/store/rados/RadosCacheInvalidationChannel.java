@@ -2,6 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.Notification;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,17 +40,19 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
      */
     private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final RetryBackoff RETRY = RetryBackoff.constant(Duration.ofSeconds(2));
 
     private final AsyncIoCtx io;
     private final Reactor reactor;
+    private final RandomGenerator random;
     private final BackgroundTasks background;
     private final List<RewatchingSubscription> watchers = new CopyOnWriteArrayList<>();
 
-    RadosCacheInvalidationChannel(AsyncIoCtx io, Reactor reactor, BackgroundTasks background) {
+    RadosCacheInvalidationChannel(AsyncIoCtx io, Reactor reactor, RandomGenerator random, BackgroundTasks background) {
         this.background = background;
         this.io = io;
         this.reactor = reactor;
+        this.random = random;
     }
 
     /** A subscription to notices, which registers a new RADOS watch whenever the previous one is lost. */
@@ -71,7 +75,7 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
                             .thenCompose(x -> io.watch(OBJECT, this, WATCH_TIMEOUT))
                             .whenComplete((registered, error) -> {
                                 if (error != null) {
-                                    reactor.schedule(RETRY, this::register);
+                                    reactor.schedule(RETRY.jittered(random), this::register);
                                 } else if (closed) {
                                     endLater(registered);
                                 } else {
@@ -93,7 +97,7 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
         @Override
         public void lost(long cookie, RadosException why) {
             watch = null;
-            reactor.schedule(RETRY, this::register);
+            reactor.schedule(RETRY.jittered(random), this::register);
         }
 
         @Override

@@ -58,6 +58,7 @@ public final class RadosStore implements GatewayStore {
         this.notices = new RadosCacheInvalidationChannel(
                 pool(GatewayPools.CONTROL),
                 context.reactor(),
+                context.random(),
                 context.resharder().background());
     }
 

@@ -3,6 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.env.RetryBackoff;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.AttemptOutcome;
@@ -16,14 +17,13 @@ import java.util.function.Function;
  */
 final class ShardRoutedCall<T> {
     private static final int QUICK_ATTEMPTS = 3;
-    private static final Duration PAUSE = Duration.ofMillis(10);
-    private static final int LONGEST_PAUSE = 20;
+    private static final RetryBackoff RETRY = new RetryBackoff(Duration.ofMillis(10), Duration.ofMillis(200), 1.17);
 
     private final ShardMap shards;
     private final Bytes row;
     private final Reactor reactor;
     private final Resharder resharder;
-    private final long deadline;
+    private final RetryBackoff.Retries retries;
     private final Duration timeout;
     private final Function<TableShard, CompletableFuture<AttemptOutcome<T>>> attempt;
     private int refusals;
@@ -44,7 +44,7 @@ final class ShardRoutedCall<T> {
         resharder = context.resharder();
         timeout = context.settings().timeout();
         this.attempt = attempt;
-        deadline = reactor.clock().nanoTime() + timeout.toNanos();
+        retries = RETRY.start(reactor.clock(), context.random(), timeout);
     }
 
     CompletableFuture<T> start() {
@@ -52,7 +52,7 @@ final class ShardRoutedCall<T> {
     }
 
     private CompletableFuture<AttemptOutcome<T>> next() {
-        if (reactor.clock().nanoTime() - deadline > 0) {
+        if (retries.isExpired()) {
             return CompletableFuture.failedFuture(new StoreException("table '" + shards.table + "': a row could not be "
                     + "reached for " + timeout.toSeconds() + " s, because its shard is busy or keeps changing"));
         }
@@ -74,8 +74,7 @@ final class ShardRoutedCall<T> {
         if (outcome instanceof AttemptOutcome.Done || refusals++ < QUICK_ATTEMPTS) {
             return CompletableFuture.completedFuture(outcome);
         }
-        Duration pause = PAUSE.multipliedBy(Math.min(refusals - QUICK_ATTEMPTS, LONGEST_PAUSE));
-        return AsyncLoop.pause(reactor, pause).thenApply(v -> outcome);
+        return AsyncLoop.pause(reactor, retries.next()).thenApply(v -> outcome);
     }
 
     /**
