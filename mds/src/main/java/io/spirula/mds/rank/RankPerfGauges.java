@@ -44,6 +44,7 @@ final class RankPerfGauges {
                 "pq_item_in_journal",
                 Description.shown("Files that wait for purging or truncation", "pqij", 5),
                 clients.coherence().caps().purgeQueue()::backlog);
+        cache.counters().register(mds, "inode_cache", "inodes");
         List.of(mds, memory, server, sessions, log, purge).forEach(registry::add);
     }
 }

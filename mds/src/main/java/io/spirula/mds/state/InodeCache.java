@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.store.CacheCounters;
+import io.spirula.common.store.LruMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.Journal;
@@ -46,7 +48,7 @@ public final class InodeCache {
     private final DirectoryCache directories;
 
     /** The cached inodes by number, in LRU order. */
-    private final Map<Long, Inode> inodes = new LinkedHashMap<>(1024, 0.75f, true);
+    private final LruMap<Long, Inode> inodes = LruMap.trimmedByOwner(new CacheCounters());
 
     private final Map<Long, List<Runnable>> loading = new HashMap<>();
     private final Map<OmapTable, List<Bytes>> unread = new LinkedHashMap<>();
@@ -102,7 +104,7 @@ public final class InodeCache {
     }
 
     public @Nullable Inode cached(long ino) {
-        return inodes.get(ino);
+        return inodes.touch(ino);
     }
 
     /**
@@ -165,7 +167,7 @@ public final class InodeCache {
 
     private void findWithReplicas(long ino, Consumer<@Nullable Inode> then) {
         if (isKnown(ino)) {
-            then.accept(inodes.get(ino));
+            then.accept(inodes.touch(ino));
         } else {
             load(ino).add(() -> findWithReplicas(ino, then));
         }
@@ -182,7 +184,7 @@ public final class InodeCache {
 
     /** Returns an inode's {@link Inode#extraBytes}, or an upper bound if the inode has yet to be read. */
     public long expectedBytes(long ino) {
-        Inode inode = inodes.get(ino);
+        Inode inode = inodes.touch(ino);
         return inode == null ? reads.bound(ino) : inode.extraBytes();
     }
 
@@ -419,6 +421,10 @@ public final class InodeCache {
         return inodes.size() + (extraBytes + directories.sizeBytes()) / MdsSettings.ITEM_BYTES;
     }
 
+    public CacheCounters counters() {
+        return inodes.counters();
+    }
+
     public int inodeCount() {
         return inodes.size();
     }
@@ -442,7 +448,8 @@ public final class InodeCache {
             }
         }
         for (Inode directory : passed) { // Their children may have gone by now.
-            for (Inode at = directory; at != null && size() > target && isUnused(at) && inodes.remove(at.ino, at); ) {
+            for (Inode at = directory; at != null && size() > target && isUnused(at) && inodes.touch(at.ino) == at; ) {
+                inodes.remove(at.ino);
                 Inode parent = at.parent();
                 forget(at);
                 at = parent;

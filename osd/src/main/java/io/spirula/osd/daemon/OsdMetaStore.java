@@ -7,6 +7,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.message.osd.OsdSuperblock;
+import io.spirula.common.store.CacheCounters;
 import io.spirula.common.store.LruMap;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.Uuid;
@@ -45,7 +46,7 @@ public final class OsdMetaStore {
     private static final Bytes STORE_EPOCH_KEY = Bytes.of("store_epoch");
 
     private final ObjectStore store;
-    private final Map<Integer, OsdMap> decoded = new LruMap<>(CACHED_MAPS);
+    private final LruMap<Integer, OsdMap> decoded = new LruMap<>(CACHED_MAPS);
     /**
      * The newest incremental OSD maps. Peers that need maps are usually a few epochs behind, so the reactor need not
      * read the store for them.
@@ -346,5 +347,9 @@ public final class OsdMetaStore {
     private static Transaction.Op put(ObjectId object, Bytes key, Bytes value) {
         SortedMap<Bytes, Bytes> one = new TreeMap<>(Map.of(key, value));
         return new Transaction.Change(CollectionId.META, new ObjectChange.OmapSet(object, one));
+    }
+
+    CacheCounters cacheCounters() {
+        return decoded.counters();
     }
 }

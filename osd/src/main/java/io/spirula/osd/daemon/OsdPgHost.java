@@ -16,6 +16,7 @@ import io.spirula.common.monclient.AuditLog;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.optracker.OpHistory;
+import io.spirula.common.store.CacheCounters;
 import io.spirula.common.types.EntityType;
 import io.spirula.osd.client.BackoffPolicy;
 import io.spirula.osd.client.ClientOp;
@@ -73,6 +74,7 @@ final class OsdPgHost implements OsdServicesForPg {
     private final OsdScrubResources scrubs;
     private final SnapTrimReserver snapTrims;
     private final HedgedReadPolicy hedging;
+    private final CacheCounters objectContextCounters = new CacheCounters();
     private final AuditLog audit;
     private final LogRateLimiter logLimit;
     private long notifyIds;
@@ -114,6 +116,8 @@ final class OsdPgHost implements OsdServicesForPg {
         merges = new PgMergeReadiness(pgs, core.monitors::send);
         reports = new MgrStatsReporter(core, pgs, store.commits(), heartbeats);
         metrics = new OsdMetrics(pgs, core.store, () -> heartbeats.watched().size(), recovery.throttle());
+        objectContextCounters.register(metrics.counters(), "object_ctx_cache", "object contexts");
+        core.meta.cacheCounters().register(metrics.counters(), "osd_map_cache", "OSD maps");
         history = new OpHistory(config, OpHistory.Options.OSD, core.reactor.clock());
     }
 
@@ -131,6 +135,11 @@ final class OsdPgHost implements OsdServicesForPg {
     @Override
     public HedgedReadPolicy hedging() {
         return hedging;
+    }
+
+    @Override
+    public CacheCounters objectContextCounters() {
+        return objectContextCounters;
     }
 
     @Override

@@ -8,15 +8,16 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.pg.OsdEcSubOpRead.SubChunks;
 import io.spirula.common.pg.PgShard;
+import io.spirula.common.store.LruMap;
 import io.spirula.erasure.ErasureCode;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -47,7 +48,7 @@ public final class StripeLayout implements RedundancyScheme {
 
     private static final int MAX_CACHED = 1000;
     /** Caches layouts by erasure code profile and stripe width, because building the matrices of some codes is slow. */
-    private static final Map<CacheKey, StripeLayout> CACHE = new ConcurrentHashMap<>();
+    private static final Map<CacheKey, StripeLayout> CACHE = Collections.synchronizedMap(new LruMap<>(MAX_CACHED));
 
     private final ErasureCode code;
     private final int unit;
@@ -81,9 +82,7 @@ public final class StripeLayout implements RedundancyScheme {
         if (profile == null) {
             throw new IllegalStateException("there is no erasure code profile " + pool.erasureCodeProfile());
         }
-        if (CACHE.size() > MAX_CACHED) {
-            CACHE.clear();
-        }
+
         return CACHE.computeIfAbsent(new CacheKey(Map.copyOf(profile), pool.stripeWidth()), known -> {
             ErasureCode code = ErasureCode.of(known.profile);
             return new StripeLayout(code, known.stripeWidth / code.dataChunks());

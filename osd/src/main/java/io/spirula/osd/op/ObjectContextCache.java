@@ -4,6 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.SnapSet;
+import io.spirula.common.store.CacheCounters;
+import io.spirula.common.store.LruMap;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.CacheByteLimit;
@@ -11,8 +13,6 @@ import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -28,7 +28,7 @@ public final class ObjectContextCache {
     private final int maxIdle;
     private final Function<ObjectId, EVersion> oldest;
     private final BiConsumer<ObjectContext, Runnable> check;
-    private final Map<ObjectId, ObjectContext> contexts;
+    private final LruMap<ObjectId, ObjectContext> contexts;
 
     /**
      * Creates an empty cache of object contexts for one PG's collection.
@@ -40,6 +40,7 @@ public final class ObjectContextCache {
             ObjectStore store,
             CollectionId collection,
             int maxIdle,
+            CacheCounters counters,
             Function<ObjectId, EVersion> oldest,
             BiConsumer<ObjectContext, Runnable> check) {
         this.check = check;
@@ -47,7 +48,7 @@ public final class ObjectContextCache {
         this.store = store;
         this.collection = collection;
         this.maxIdle = maxIdle;
-        contexts = new LinkedHashMap<>(64, 0.75f, true);
+        contexts = LruMap.trimmedByOwner(counters);
     }
 
     /**
@@ -64,7 +65,7 @@ public final class ObjectContextCache {
         contexts.put(id, context);
         context.acquire(true, true, () -> {});
         store.lookUp(() -> stored(id), found -> {
-            if (contexts.get(id) == context) {
+            if (contexts.touch(id) == context) {
                 replace(context, found.orElse(null));
                 check.accept(context, context::release);
             }
@@ -78,7 +79,7 @@ public final class ObjectContextCache {
      */
     public boolean create(ObjectId id) {
         trim();
-        return contexts.putIfAbsent(id, new ObjectContext(id, this::addLarge)) == null;
+        return contexts.touch(id) == null && contexts.put(id, new ObjectContext(id, this::addLarge)) == null;
     }
 
     /**
@@ -122,7 +123,7 @@ public final class ObjectContextCache {
      * that use or await it keep their order.
      */
     public void changed(ObjectId id) {
-        ObjectContext known = contexts.get(id);
+        ObjectContext known = contexts.touch(id);
         if (known != null && known.isIdle()) {
             contexts.remove(id);
         } else if (known != null) {
@@ -145,10 +146,10 @@ public final class ObjectContextCache {
     }
 
     private void addLarge(ObjectContext context) {
-        large.add(
-                context.id(),
-                context.weight(),
-                id -> contexts.computeIfPresent(id, (_, old) -> old.isIdle() ? null : old) == null);
+        large.add(context.id(), context.weight(), id -> {
+            ObjectContext old = contexts.touch(id);
+            return old == null || old.isIdle() && contexts.remove(id) != null;
+        });
     }
 
     private void trim() {

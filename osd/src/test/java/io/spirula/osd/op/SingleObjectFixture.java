@@ -10,6 +10,7 @@ import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.pg.ReqId;
+import io.spirula.common.store.CacheCounters;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
@@ -71,7 +72,8 @@ final class SingleObjectFixture {
     SingleObjectFixture(ObjectClassRegistry classes, OpLimits limits) {
         store = new MemoryStore(new MemoryStore.CommittedContents(), Runnable::run);
         store.submit(new Transaction().add(new Transaction.CreateCollection(COLLECTION)), () -> {});
-        contexts = new ObjectContextCache(store, COLLECTION, 16, id -> EVersion.ZERO, (_, unlock) -> unlock.run());
+        contexts = new ObjectContextCache(
+                store, COLLECTION, 16, new CacheCounters(), id -> EVersion.ZERO, (_, unlock) -> unlock.run());
         Clock clock = new Clock() {
             @Override
             public Instant now() {

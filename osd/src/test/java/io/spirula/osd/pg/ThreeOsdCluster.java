@@ -29,6 +29,7 @@ import io.spirula.common.msgr.Features;
 import io.spirula.common.msgr.RequestCostAccount;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.pg.ReqId;
+import io.spirula.common.store.CacheCounters;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -314,6 +315,11 @@ final class ThreeOsdCluster {
         @Override
         public HedgedReadPolicy hedging() {
             return hedging;
+        }
+
+        @Override
+        public CacheCounters objectContextCounters() {
+            return new CacheCounters();
         }
 
         @Override

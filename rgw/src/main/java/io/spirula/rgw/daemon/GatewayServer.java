@@ -110,6 +110,7 @@ public final class GatewayServer implements AutoCloseable {
                 gateway, reactor, authenticator(gateway), addressing, settings.service(), GatewayServer::cpuNanos);
         serveOn(reactor, gateway, service, ReactorLink.NONE, settings);
         countConnections(service.counters());
+        gateway.cacheCounters().register(service.counters(), "cache", "users, buckets and settings");
         site.start();
         if (settings.collectsGarbage()) {
             repeat(

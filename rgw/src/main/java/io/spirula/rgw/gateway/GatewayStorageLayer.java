@@ -2,6 +2,7 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.store.CacheCounters;
 import io.spirula.rgw.backtrace.BacktraceKeepingTable;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.crypt.DataKey;
@@ -75,6 +76,7 @@ public final class GatewayStorageLayer {
     private volatile ObjectDataContext data;
     private volatile long maxPutBytes = MAX_PUT_BYTES;
     private final CachedTable root;
+    private final CacheCounters cacheCounters;
     private final IdGenerator names;
     private final Duration garbageDelay;
     private final Clock clock;
@@ -129,7 +131,9 @@ public final class GatewayStorageLayer {
         this.garbageDelay = garbageDelay;
         this.backtraces =
                 store.repair().map(driver -> new BacktraceStore(driver, BucketIndexEntry.FORMAT, clock, names::unique));
-        this.root = new CachedTable(store.table(ROOT), store.notices(), clock, BucketRegistry::isOnlyListed);
+        this.cacheCounters = main == null ? new CacheCounters() : main.cacheCounters;
+        this.root =
+                new CachedTable(store.table(ROOT), store.notices(), clock, cacheCounters, BucketRegistry::isOnlyListed);
         this.replication = root::commit;
         Table routed = new WriteForwardingTable(
                 root, change -> replication.commit(change).whenComplete((unused, ignored) -> root.evict(change)));
@@ -197,6 +201,11 @@ public final class GatewayStorageLayer {
     public GatewayStorageLayer onReactor(GatewayStore driver, RandomGenerator random, ReactorLink link) {
         otherDrivers.add(driver);
         return new GatewayStorageLayer(driver, clock, random, garbageDelay, encryption, global, this, link);
+    }
+
+    /** Returns the counters of the caches of users, buckets and settings, for all reactors together. */
+    public CacheCounters cacheCounters() {
+        return cacheCounters;
     }
 
     /** Turns on the cache of users, buckets and settings. Short-lived tools leave it off. */

@@ -3,13 +3,14 @@ package io.spirula.rgw.kafka;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.store.CacheCounters;
+import io.spirula.common.store.LruMap;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
 import io.spirula.rgw.stream.FutureFailures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,7 @@ public final class KafkaSender {
             Thread.ofPlatform().name("rgw-kafka").daemon().factory());
 
     /** The open producers by endpoint, least recently used first. */
-    private final Map<KafkaEndpoint, OpenProducer> producers = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<KafkaEndpoint, OpenProducer> producers = LruMap.trimmedByOwner(new CacheCounters());
 
     private boolean closed;
 

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
+import io.spirula.common.store.CacheCounters;
 import io.spirula.common.store.LruMap;
 import java.time.Duration;
 import java.util.Collection;
@@ -45,7 +46,8 @@ public final class CachedTable implements ForwardingTable {
     private final CacheInvalidationChannel notices;
     private final Clock clock;
     private final BiPredicate<Bytes, CellAddress> isOnlyListed;
-    private Map<CacheKey, CachedValue> cache = new LruMap<>(0);
+    private final CacheCounters counters;
+    private LruMap<CacheKey, CachedValue> cache = new LruMap<>(0);
 
     /** The hash codes of the values whose removal has been announced, with the times in nanoseconds, oldest first. */
     private final LinkedHashMap<Integer, Long> announced = new LinkedHashMap<>();
@@ -58,15 +60,21 @@ public final class CachedTable implements ForwardingTable {
     /**
      * Wraps a table with a read cache that is off until {@link #enableCache} is called.
      *
+     * @param counters counts each read as one lookup, whatever its number of cells
      * @param isOnlyListed tests whether a cell is read only by scans, which bypass the cache. Changes of such a cell
      *     need no invalidation.
      */
     public CachedTable(
-            Table table, CacheInvalidationChannel notices, Clock clock, BiPredicate<Bytes, CellAddress> isOnlyListed) {
+            Table table,
+            CacheInvalidationChannel notices,
+            Clock clock,
+            CacheCounters counters,
+            BiPredicate<Bytes, CellAddress> isOnlyListed) {
         this.isOnlyListed = isOnlyListed;
         this.table = table;
         this.notices = notices;
         this.clock = clock;
+        this.counters = counters;
     }
 
     @Override
@@ -86,11 +94,13 @@ public final class CachedTable implements ForwardingTable {
     public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
         CacheInvalidationChannel.Subscription subscribed = subscription;
         if (subscribed == null || !subscribed.isCurrent()) {
+            counters.count(false);
             return table.read(row, cells);
         }
         long before;
         synchronized (this) {
             Map<CellAddress, Bytes> found = find(row, cells);
+            counters.count(found.size() == cells.size());
             if (found.size() == cells.size()) {
                 return CompletableFuture.completedFuture(found);
             }
@@ -119,7 +129,7 @@ public final class CachedTable implements ForwardingTable {
         long oldest = clock.nanoTime() - TTL.toNanos();
         Map<CellAddress, Bytes> found = new HashMap<>();
         for (CellAddress cell : cells) {
-            CachedValue value = cache.get(new CacheKey(row, cell));
+            CachedValue value = cache.touch(new CacheKey(row, cell));
             if (value == null || value.sinceNanos - oldest < 0) {
                 break;
             }

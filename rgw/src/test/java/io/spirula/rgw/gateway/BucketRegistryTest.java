@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.store.CacheCounters;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.LocalCacheInvalidationChannel;
@@ -65,6 +66,7 @@ class BucketRegistryTest {
                 s3.store.table(GatewayStorageLayer.ROOT),
                 new LocalCacheInvalidationChannel(),
                 clock,
+                new CacheCounters(),
                 BucketRegistry::isOnlyListed);
         new BucketRegistry(s3.store, root, root, new IdGenerator(clock, new Random(7)), b -> CompletableFuture.allOf())
                 .remove(bucket)

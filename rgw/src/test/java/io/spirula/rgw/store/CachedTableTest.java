@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.store.CacheCounters;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ class CachedTableTest {
 
     private final MemoryStore store = new MemoryStore();
     private final LocalCacheInvalidationChannel notices = new LocalCacheInvalidationChannel();
+    private final CacheCounters counters = new CacheCounters();
     private long seconds;
     private boolean isCurrent = true;
     private int reads;
@@ -64,7 +66,7 @@ class CachedTableTest {
                 return seconds * 1_000_000_000;
             }
         };
-        return new CachedTable(new Stored(store.table("root")), unreliable, clock, (row, cell) -> false);
+        return new CachedTable(new Stored(store.table("root")), unreliable, clock, counters, (row, cell) -> false);
     }
 
     private final class Stored implements Table {
@@ -140,7 +142,7 @@ class CachedTableTest {
             return store.table("root").commit(change).whenComplete((held, error) -> seen.add(read(table)));
         });
 
-        new CachedTable(observed, notices, new VirtualReactor().clock(), (row, cell) -> false)
+        new CachedTable(observed, notices, new VirtualReactor().clock(), counters, (row, cell) -> false)
                 .commit(new RowCompareAndSet(ROW).remove(PHOTOS, OLD))
                 .join();
 
@@ -180,5 +182,15 @@ class CachedTableTest {
         notices.send(Bytes.EMPTY).join();
         isCurrent = true;
         assertThat(read(table)).isEqualTo(NEW);
+    }
+
+    @Test
+    void anExpiredValueCountsAsAMiss() {
+        table.read(ROW, List.of(PHOTOS)).join();
+        table.read(ROW, List.of(PHOTOS)).join();
+        seconds += 61;
+        table.read(ROW, List.of(PHOTOS)).join();
+
+        assertThat(List.of(counters.hits(), counters.misses())).containsExactly(1L, 2L);
     }
 }

@@ -1,8 +1,10 @@
 package io.spirula.common.store;
 
 import java.util.AbstractMap;
-import java.util.Collections;
+import java.util.AbstractSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +14,8 @@ public final class LruMap<K, V> extends AbstractMap<K, V> {
     private final LinkedHashMap<K, V> entries = new LinkedHashMap<>(16, 0.75f, true);
     private final ToLongBiFunction<K, V> weigher;
     private final long capacity;
+    private final CacheCounters counters;
     private long weight;
-    private long hits;
-    private long misses;
 
     /** Creates a cache for that many entries. */
     public LruMap(int capacity) {
@@ -27,18 +28,29 @@ public final class LruMap<K, V> extends AbstractMap<K, V> {
      * @param weigher returns an entry's weight, such as its bytes, which must not change
      */
     public LruMap(long capacity, ToLongBiFunction<K, V> weigher) {
+        this(capacity, weigher, new CacheCounters());
+    }
+
+    private LruMap(long capacity, ToLongBiFunction<K, V> weigher, CacheCounters counters) {
+        this.counters = counters;
         this.capacity = capacity;
         this.weigher = weigher;
+    }
+
+    /** Creates a cache without a limit. Its owner evicts with an iterator, because entries in use must stay. */
+    public static <K, V> LruMap<K, V> trimmedByOwner(CacheCounters counters) {
+        return new LruMap<>(Long.MAX_VALUE, (key, value) -> 1, counters);
+    }
+
+    /** Returns a value and marks it as used, but counts neither a hit nor a miss. */
+    public @Nullable V touch(K key) {
+        return entries.get(key);
     }
 
     @Override
     public @Nullable V get(Object key) {
         V value = entries.get(key);
-        if (value == null) {
-            misses++;
-        } else {
-            hits++;
-        }
+        counters.count(value != null);
         return value;
     }
 
@@ -83,17 +95,46 @@ public final class LruMap<K, V> extends AbstractMap<K, V> {
         return entries.size();
     }
 
-    /** Returns a view that cannot be changed, with the least recently used entry first. */
+    /** Returns a view with the least recently used entry first. It can remove entries, but not change them. */
     @Override
     public Set<Entry<K, V>> entrySet() {
-        return Collections.unmodifiableMap(entries).entrySet();
+        return new AbstractSet<>() {
+            @Override
+            public Iterator<Entry<K, V>> iterator() {
+                return new EntryIterator();
+            }
+
+            @Override
+            public int size() {
+                return entries.size();
+            }
+        };
     }
 
-    public long hits() {
-        return hits;
+    public CacheCounters counters() {
+        return counters;
     }
 
-    public long misses() {
-        return misses;
+    private final class EntryIterator implements Iterator<Entry<K, V>> {
+        private final Iterator<Entry<K, V>> all = entries.entrySet().iterator();
+        private long lastWeight;
+
+        @Override
+        public boolean hasNext() {
+            return all.hasNext();
+        }
+
+        @Override
+        public Entry<K, V> next() {
+            Entry<K, V> entry = all.next();
+            lastWeight = weigher.applyAsLong(entry.getKey(), entry.getValue());
+            return Map.entry(entry.getKey(), entry.getValue());
+        }
+
+        @Override
+        public void remove() {
+            all.remove();
+            weight -= lastWeight;
+        }
     }
 }

@@ -16,7 +16,7 @@ class LruMapTest {
 
         assertThat(cache.get("b")).isNull();
         assertThat(cache.keySet()).containsExactly("a", "d");
-        assertThat(List.of(cache.hits(), cache.misses())).containsExactly(1L, 1L);
+        assertThat(List.of(cache.counters().hits(), cache.counters().misses())).containsExactly(1L, 1L);
     }
 
     @Test
@@ -28,5 +28,32 @@ class LruMapTest {
         cache.put("c", 9);
 
         assertThat(cache.keySet()).containsExactly("a", "c");
+    }
+
+    @Test
+    void aRemovalThroughAViewFreesItsWeight() {
+        LruMap<String, Integer> sizes = new LruMap<>(10, (key, size) -> size);
+        sizes.put("kept", 4);
+        sizes.put("removed", 6);
+
+        sizes.keySet().removeIf("removed"::equals);
+        sizes.put("added", 6);
+
+        assertThat(sizes.keySet()).containsExactly("kept", "added");
+    }
+
+    @Test
+    void cachesShareCountersThatATouchLeavesAlone() {
+        CacheCounters shared = new CacheCounters();
+        LruMap<String, Integer> first = LruMap.trimmedByOwner(shared);
+        first.put("a", 1);
+        first.put("b", 2);
+
+        assertThat(first.get("b")).isEqualTo(2);
+        assertThat(first.touch("a")).isEqualTo(1);
+        assertThat(LruMap.trimmedByOwner(shared).get("a")).isNull();
+
+        assertThat(List.of(shared.hits(), shared.misses())).containsExactly(1L, 1L);
+        assertThat(first.keySet()).containsExactly("b", "a");
     }
 }

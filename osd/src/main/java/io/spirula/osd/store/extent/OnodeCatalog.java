@@ -257,7 +257,8 @@ public final class OnodeCatalog {
     }
 
     ObjectStore.CacheStats cacheUse() {
-        return new ObjectStore.CacheStats(cache.size(), cache.hits(), cache.misses());
+        return new ObjectStore.CacheStats(
+                cache.size(), cache.counters().hits(), cache.counters().misses());
     }
 
     void forgetCached() {

@@ -1,10 +1,11 @@
 package io.spirula.osd.store.kv;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.LruMap;
 import io.spirula.osd.store.ObjectStore;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ public final class OmapReadAhead {
     }
 
     private final Executor readers;
-    private final LinkedHashMap<Long, ClientListingState> listings = new LinkedHashMap<>();
+    private final Map<Long, ClientListingState> listings = new LruMap<>(MAX_LISTINGS);
 
     public OmapReadAhead(Executor readers) {
         this.readers = readers;
@@ -90,10 +91,7 @@ public final class OmapReadAhead {
         }
         if (page.count >= LONG_PAGE && page.stop != null && page.last != null) {
             ClientListingState listing = new ClientListingState(page.last, ObjectStore.keyAfter(page.stop));
-            listings.putLast(object, listing);
-            if (listings.size() > MAX_LISTINGS) {
-                listings.pollFirstEntry();
-            }
+            listings.put(object, listing);
             if (continues) {
                 readers.execute(() -> listing.pairs = read(elsewhere, listing.next, page.count + 2));
             }

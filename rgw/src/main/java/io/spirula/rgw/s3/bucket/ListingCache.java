@@ -7,8 +7,8 @@ import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.s3.bucket.ListingPage.PageKey;
 import io.spirula.rgw.store.TableRevision;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +38,7 @@ final class ListingCache {
     /** The pages that are being read ahead. */
     private final Map<PageKey, PendingPrefetch> reading = new HashMap<>();
     /** The bucket index revisions of the most recently read pages. */
-    private final LinkedHashSet<TableRevision> seen = new LinkedHashSet<>();
+    private final Set<TableRevision> seen = Collections.newSetFromMap(new LruMap<>(MAX_SEEN));
 
     /** A page that is being read ahead. */
     private static final class PendingPrefetch {
@@ -159,10 +159,7 @@ final class ListingCache {
             return false;
         }
         boolean known = revisions.stream().anyMatch(seen::contains);
-        revisions.forEach(seen::addLast);
-        while (seen.size() > MAX_SEEN) {
-            seen.removeFirst();
-        }
+        seen.addAll(revisions);
         return known;
     }
 
