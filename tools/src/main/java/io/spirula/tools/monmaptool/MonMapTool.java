@@ -15,6 +15,7 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.CephStyleParser;
 import io.spirula.tools.cli.HelpHandler;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -24,13 +25,15 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
 /**
  * The {@code monmaptool} command, which shows and edits a monitor map in a file. Source of its behaviour:
@@ -38,23 +41,49 @@ import org.jspecify.annotations.Nullable;
  * their default ports, as in {@code mon_host}. For such an address, upstream Ceph's {@code --add} uses only msgr1, and
  * its {@code --addv} uses port 0.
  */
+@Command(
+        name = "monmaptool",
+        separator = " ",
+        sortOptions = false,
+        customSynopsis = "monmaptool [--fsid UUID] [OPTION...] FILE",
+        description = "Shows or edits a monitor map in a file.")
 public final class MonMapTool {
     private static final String ME = "monmaptool: ";
     private static final int FAILED = 255;
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
-    private static final String USAGE = """
-        usage: monmaptool [--print] [--create [--clobber] [--fsid uuid]]
-                [--add name 1.2.3.4:567] [--addv name [v2:1.2.3.4:567,v1:1.2.3.4:568]] [--rm name]
-                <mapfilename>
-        """;
 
     private final PrintStream out;
     private final boolean isFsidGiven;
     private final Map<String, EntityAddrs> added = new TreeMap<>();
-    private final List<String> removed = new ArrayList<>();
-    private boolean print;
-    private boolean create;
-    private boolean clobber;
+
+    @Unmatched
+    List<String> files = new ArrayList<>();
+
+    @Option(
+            names = {"-p", "--print"},
+            description = "Show the map.")
+    boolean print;
+
+    @Option(names = "--create", description = "Create a new map.")
+    boolean create;
+
+    @Option(names = "--clobber", description = "Let --create replace an existing file.")
+    boolean clobber;
+
+    @Option(
+            names = {"--add", "--addv"},
+            arity = "2",
+            paramLabel = "NAME ADDRESS",
+            hideParamSyntax = true,
+            description = "Add a monitor, for example at 1.2.3.4:567 or [v2:1.2.3.4:567,v1:1.2.3.4:568].")
+    List<String> namesAndAddresses = new ArrayList<>();
+
+    @Option(names = "--rm", paramLabel = "NAME", description = "Remove a monitor.")
+    List<String> removed = new ArrayList<>();
+
+    /** Has no effect, because a new map has all features. */
+    @Option(names = "--enable-all-features", hidden = true)
+    boolean allFeatures;
 
     private MonMapTool(PrintStream out, boolean isFsidGiven) {
         this.out = out;
@@ -74,21 +103,22 @@ public final class MonMapTool {
             RandomGenerator random,
             PrintStream out,
             PrintStream err) {
-        if (HelpHandler.answerFromUsage(() -> USAGE, args, out)) {
+        boolean isFsidGiven = args.stream().anyMatch(a -> a.equals("--fsid") || a.startsWith("--fsid="));
+        MonMapTool tool = new MonMapTool(out, isFsidGiven);
+        CephStyleParser parser = new CephStyleParser(tool);
+        if (HelpHandler.answerFromUsage(parser::usage, args, out)) {
             return 0;
         }
         if (args.isEmpty()) {
             err.println(ME + "-h or --help for usage");
             return 1;
         } else if (ToolSupport.wantsHelp(args)) {
-            out.print(USAGE);
+            out.print(parser.usage());
             return 0;
         }
         try {
             CommonOptions common = ToolSupport.clientOptions(args, environment);
-            boolean isFsidGiven = args.stream().anyMatch(a -> a.equals("--fsid") || a.startsWith("--fsid="));
-            MonMapTool tool = new MonMapTool(out, isFsidGiven);
-            Path file = tool.parse(new ArrayDeque<>(common.rest()));
+            Path file = tool.parse(parser, common.rest());
             out.println(ME + "monmap file " + file);
             tool.edit(file, DaemonCommandLine.uuid("fsid", common.config().get(FSID)), now, random);
             return 0;
@@ -101,19 +131,10 @@ public final class MonMapTool {
         }
     }
 
-    private Path parse(ArrayDeque<String> words) {
-        List<String> files = new ArrayList<>();
-        while (!words.isEmpty()) {
-            String word = words.removeFirst();
-            switch (word) {
-                case "-p", "--print" -> print = true;
-                case "--create" -> create = true;
-                case "--clobber" -> clobber = true;
-                case "--enable-all-features" -> {} // A new map has them already.
-                case "--rm" -> removed.add(next(words));
-                case "--add", "--addv" -> added.put(next(words), addrs(next(words)));
-                default -> files.add(word);
-            }
+    private Path parse(CephStyleParser parser, List<String> words) {
+        parser.parse(words);
+        for (int i = 0; i < namesAndAddresses.size(); i += 2) {
+            added.put(namesAndAddresses.get(i), addrs(namesAndAddresses.get(i + 1)));
         }
         if (files.size() != 1) {
             throw misuse(ME + (files.isEmpty() ? "must specify monmap filename" : "too many arguments"));
@@ -123,10 +144,6 @@ public final class MonMapTool {
 
     private static CommandFailed misuse(String line) {
         return new CommandFailed(line + "\nmonmaptool -h for usage");
-    }
-
-    private static String next(ArrayDeque<String> words) {
-        return CommandFailed.required(words.poll(), "monmaptool -h for usage");
     }
 
     /** Parses all addresses of one monitor, with or without brackets around them. */

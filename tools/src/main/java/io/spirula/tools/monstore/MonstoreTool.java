@@ -20,6 +20,7 @@ import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.CephStyleParser;
 import io.spirula.tools.cli.HelpHandler;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -28,6 +29,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /**
  * The {@code ceph-monstore-tool} command for Spirula's stores. It has the subcommands of upstream Ceph's tool that are
@@ -116,32 +119,28 @@ public final class MonstoreTool {
         }
     }
 
-    private void rebuild(Path directory, List<String> words) throws IOException {
-        String keyringFile = null;
+    private static final class RebuildOptions {
+        @Option(names = "--keyring")
+        @Nullable
+        Path keyring;
+
+        @Option(names = "--mon-ids", arity = "0..*")
         List<String> ids = new ArrayList<>();
-        while (!words.isEmpty()) {
-            String word = words.removeFirst();
-            if (word.startsWith("--keyring=")) {
-                keyringFile = word.substring("--keyring=".length());
-            } else if (word.equals("--keyring") && !words.isEmpty()) {
-                keyringFile = words.removeFirst();
-            } else if (word.equals("--mon-ids")) {
-                while (!words.isEmpty() && !words.getFirst().startsWith("--")) {
-                    ids.add(words.removeFirst());
-                }
-            } else {
-                throw new ConfigException("unrecognised option '" + word + "'");
-            }
-        }
+    }
+
+    private void rebuild(Path directory, List<String> words) throws IOException {
+        RebuildOptions options = new RebuildOptions();
+        new CephStyleParser(options).parse(words);
+        CephStyleParser.refuseOptions(options.ids);
         if (!RocksKeyValueStore.exists(directory.resolve("store.db"))) {
             throw new ConfigException("there is no store in '" + directory
                     + "': collect what the OSDs know first, with ceph-objectstore-tool --op update-mon-db");
         }
-        Keyring keyring = keyringFile == null
+        Keyring keyring = options.keyring == null
                 ? Keyring.EMPTY
-                : Keyring.load(Path.of(keyringFile)).requireAllUsable();
+                : Keyring.load(options.keyring).requireAllUsable();
         check(keyring);
-        List<MonInfo> monitors = monitors(ids);
+        List<MonInfo> monitors = monitors(options.ids);
         try (MonStoreRebuilder store = MonStoreRebuilder.open(directory)) {
             int epoch = store.finish(monitors, keyring, Instant.now());
             out.println("rebuilt the store: OSD map " + epoch + ", "

@@ -11,6 +11,8 @@ import io.spirula.mon.backup.MonStoreBackup;
 import io.spirula.mon.daemon.MonBackupRestorer;
 import io.spirula.mon.daemon.MonStoreRebuilder;
 import io.spirula.mon.store.RocksKeyValueStore;
+import io.spirula.tools.CommandFailed;
+import io.spirula.tools.cli.CephStyleParser;
 import io.spirula.tools.objectstore.ObjectstoreTool;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,47 +27,51 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
 /**
  * The command {@code ceph-monstore-tool restore}, which rebuilds a monitor's data directory from a backup and the OSDs'
  * stores.
  */
 final class RestoreCommand {
-    private final List<String> files = new ArrayList<>();
+    @Unmatched
+    List<String> files = new ArrayList<>();
+
+    @Option(names = "--lost")
+    List<String> lostLists = new ArrayList<>();
+
+    @Option(names = "--mon-id")
+    @Nullable
+    String id;
+
+    @Option(names = "--mon-addr")
+    @Nullable
+    String address;
+
+    @Option(names = "--keyring")
+    @Nullable
+    Path keyringFile;
+
     private final Set<Integer> lost = new TreeSet<>();
-    private @Nullable String id;
-    private @Nullable String address;
-    private Keyring keys = Keyring.EMPTY;
+    private final Keyring keys;
 
     /**
      * Reads the command's arguments.
      *
-     * @throws ConfigException if they are wrong
+     * @throws CommandFailed if their syntax is wrong
+     * @throws ConfigException if a value is wrong
      */
     RestoreCommand(List<String> words) throws IOException {
-        while (!words.isEmpty()) {
-            String word = words.removeFirst();
-            if (!word.startsWith("--")) {
-                files.add(word);
-                continue;
+        new CephStyleParser(this).parse(words);
+        CephStyleParser.refuseOptions(files);
+        for (String list : lostLists) {
+            if (!list.matches("[0-9]{1,9}(,[0-9]{1,9})*")) {
+                throw new ConfigException("--lost needs the numbers of OSDs, such as 3,7");
             }
-            if (words.isEmpty()) {
-                throw new ConfigException("the option '" + word + "' needs a value");
-            }
-            String value = words.removeFirst();
-            switch (word) {
-                case "--mon-id" -> id = value;
-                case "--mon-addr" -> address = value;
-                case "--keyring" -> keys = Keyring.load(Path.of(value)).requireAllUsable();
-                case "--lost" -> {
-                    if (!value.matches("[0-9]{1,9}(,[0-9]{1,9})*")) {
-                        throw new ConfigException("--lost needs the numbers of OSDs, such as 3,7");
-                    }
-                    List.of(value.split(",")).forEach(osd -> lost.add(Integer.parseInt(osd)));
-                }
-                default -> throw new ConfigException("unrecognised option '" + word + "'");
-            }
+            List.of(list.split(",")).forEach(osd -> lost.add(Integer.parseInt(osd)));
         }
+        keys = keyringFile == null ? Keyring.EMPTY : Keyring.load(keyringFile).requireAllUsable();
         if (files.isEmpty()) {
             throw new ConfigException("restore needs the file of a backup");
         }

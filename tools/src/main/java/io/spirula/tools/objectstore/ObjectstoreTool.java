@@ -20,8 +20,8 @@ import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.StoreFsck;
 import io.spirula.osd.store.rocks.RocksExtentStoreFactory;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.CommandLineReader;
 import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.CephStyleParser;
 import io.spirula.tools.cli.HelpHandler;
 import java.io.Console;
 import java.io.IOException;
@@ -37,6 +37,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
 /**
  * The {@code ceph-objectstore-tool} command, with the operations of upstream Ceph's tool that apply to Spirula's
@@ -63,15 +65,48 @@ public final class ObjectstoreTool {
 
     private static final Set<String> WITH_FILE = Set.of("export", "export-remove", "import");
 
-    private @Nullable Path data;
+    @Option(names = "--data-path")
+    @Nullable
+    Path data;
+
+    @Option(names = "--pgid")
+    @Nullable
+    String pgid;
+
+    @Option(names = "--op")
+    @Nullable
+    String operation;
+
+    @Option(names = "--mon-store-path")
+    @Nullable
+    Path monStore;
+
+    @Option(names = "--file")
+    @Nullable
+    Path file;
+
+    @Option(names = "--dry-run")
+    boolean isDryRun;
+
+    @Option(names = "--force")
+    boolean force;
+
+    @Option(names = "--head")
+    boolean headsOnly;
+
+    /** Has no effect: the store's type is detected, and there is one format. */
+    @Option(names = {"--type", "--format"})
+    @Nullable
+    String typeOrFormat;
+
+    /** Has no effect: the command does not contact the monitors. */
+    @Option(names = "--no-mon-config")
+    boolean noMonConfig;
+
+    @Unmatched
+    List<String> words = new ArrayList<>();
+
     private @Nullable CollectionId selectedPg;
-    private @Nullable String operation;
-    private @Nullable Path monStore;
-    private @Nullable Path file;
-    private boolean isDryRun;
-    private boolean force;
-    private boolean headsOnly;
-    private final List<String> words = new ArrayList<>();
     private final InputStream in;
     private final PrintStream out;
     private final PrintStream err;
@@ -117,29 +152,10 @@ public final class ObjectstoreTool {
     }
 
     private void parse(List<String> args) {
-        CommandLineReader line = new CommandLineReader(
-                args, name -> new CommandFailed("the required argument for option '" + name + "' is missing"));
-        while (line.hasNext()) {
-            String word = line.next();
-            switch (line.name()) {
-                case "--force" -> force = true;
-                case "--dry-run" -> isDryRun = true;
-                case "--file" -> {
-                    String name = line.value();
-                    file = name.equals("-") ? null : Path.of(name);
-                }
-                case "--head" -> headsOnly = true;
-                case "--data-path" -> data = Path.of(line.value());
-                case "--pgid" -> selectedPg = StoredObjectName.collection(line.value());
-                case "--op" -> operation = line.value();
-                case "--mon-store-path" -> monStore = Path.of(line.value());
-                case "--type", "--format" -> line.value(); // The store's type is detected, and there is one format.
-                case "--no-mon-config" -> {} // The command does not contact the monitors.
-                case String name
-                when name.startsWith("--") -> throw new CommandFailed("unrecognised option '" + word + "'");
-                default -> words.add(word);
-            }
-        }
+        new CephStyleParser(this).parse(args);
+        CephStyleParser.refuseOptions(words);
+        selectedPg = pgid == null ? null : StoredObjectName.collection(pgid);
+        file = Path.of("-").equals(file) ? null : file;
     }
 
     private int run() throws IOException {

@@ -221,7 +221,8 @@ public final class OsdMapTool {
             out.println("marking OSD@" + options.markUp + " as up");
             osds.set(options.markUp, up(osds.get(options.markUp)));
         }
-        if (options.markIn && exists(options.markUp)) { // The bug is upstream Ceph's: it uses the number of --mark-up.
+        if (options.markIn >= 0
+                && exists(options.markUp)) { // The bug is upstream Ceph's: it uses the number of --mark-up.
             out.println("marking OSD@" + options.markUp + " as up");
             osds.set(options.markUp, in(osds.get(options.markUp)));
         }

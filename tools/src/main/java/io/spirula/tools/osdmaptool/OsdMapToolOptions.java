@@ -1,126 +1,146 @@
 package io.spirula.tools.osdmaptool;
 
-import io.spirula.tools.CommandFailed;
-import io.spirula.tools.CommandLineReader;
+import io.spirula.tools.cli.CephStyleParser;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
 /**
  * The parsed command line of osdmaptool. Options may appear in any place, and dashes in their names may be underscores.
  * Source: tools/osdmaptool.cc and common/ceph_argparse.cc.
  */
 final class OsdMapToolOptions {
-    final List<String> files;
+    @Unmatched
+    List<String> files = new ArrayList<>();
+
+    @Option(names = {"-h", "--help"})
     boolean help;
+
+    @Option(names = {"-p", "--print"})
     boolean print;
+
+    @Option(names = "--dump", arity = "0..1")
     String dumpFormat = "";
+
     boolean tree;
+
+    @Option(names = "--tree", arity = "0..1")
     String treeFormat = "";
+
+    @Option(names = "--health")
     boolean health;
+
     boolean createSimple;
+
+    @Option(names = "--create-from-conf")
     boolean createFromConf;
+
+    @Option(names = "--with-default-pool")
     boolean withDefaultPool;
+
+    @Option(names = "--createsimple")
     int numOsds;
     /** The number of placement groups per OSD as a power of two; negative for the configuration's value. */
+    @Option(names = {"--pg-bits", "--osd-pg-bits"})
     int pgBits = -1;
 
+    @Option(names = {"--pgp-bits", "--osd-pgp-bits"})
     int pgpBits = -1;
+
+    @Option(names = "--clobber")
     boolean clobber;
+
+    @Option(names = "--export-crush")
     String exportCrush = "";
+
+    @Option(names = "--import-crush")
     String importCrush = "";
+
+    @Option(names = "--test-map-pg")
     String testMapPg = "";
+
+    @Option(names = "--test-map-object")
     String testMapObject = "";
+
+    @Option(names = "--test-map-pgs")
     boolean testMapPgs;
+
+    @Option(names = "--test-map-pgs-dump")
     boolean testMapPgsDump;
+
+    @Option(names = "--test-map-pgs-dump-all")
     boolean testMapPgsDumpAll;
+
+    @Option(names = "--pool")
     int pool = -1;
+
+    @Option(names = "--pg-num")
     int pgNum = -1;
+
+    @Option(names = "--mark-up-in")
     boolean markUpIn;
+
+    @Option(names = "--mark-out")
     int markOut = -1;
+
+    @Option(names = "--mark-up")
     int markUp = -1;
-    boolean markIn;
+
+    @Option(names = "--mark-in")
+    int markIn = -1;
+
+    @Option(names = "--clear-temp")
     boolean clearTemp;
+
+    @Option(names = "--clean-temps")
     boolean cleanTemps;
+
+    @Option(names = "--test-random")
     boolean testRandom;
+
+    @Option(names = "--test-crush")
     boolean testCrush;
+
+    @Option(names = "--save")
     boolean save;
+
+    @Option(names = "--adjust-crush-weight")
     String adjustCrushWeight = "";
+
+    @Option(names = "--range-first")
     int rangeFirst = -1;
+
+    @Option(names = "--range-last")
     int rangeLast = -1;
+
+    @Option(names = "--apply-incremental")
     String applyIncremental = "";
+
+    @Option(names = {"-o", "--output"})
     String output = "";
     /** An option of upstream Ceph's tool that this one does not support, or an empty text. */
     String unsupported = "";
 
+    @Option(
+            names = {"--upmap", "--upmap-cleanup", "--upmap-max", "--upmap-deviation", "--upmap-pool", "--upmap-active"
+            },
+            arity = "0..1")
+    @Nullable
+    String upmap;
+
     OsdMapToolOptions(List<String> words) {
-        CommandLineReader line = new CommandLineReader(
-                words, option -> new CommandFailed("Option " + option.replace('_', '-') + " requires an argument.\n"));
-        files = line.parse(word -> take(line.name().replace('_', '-'), line));
-    }
-
-    private boolean take(String name, CommandLineReader line) {
-        switch (name) {
-            case "-h", "--help" -> help = true;
-            case "-p", "--print" -> print = true;
-            case "--health" -> health = true;
-            case "--with-default-pool" -> withDefaultPool = true;
-            case "--create-from-conf" -> createFromConf = true;
-            case "--clobber" -> clobber = true;
-            case "--mark-up-in" -> markUpIn = true;
-            case "--clear-temp" -> clearTemp = true;
-            case "--test-map-pgs" -> testMapPgs = true;
-            case "--test-map-pgs-dump" -> testMapPgsDump = true;
-            case "--test-map-pgs-dump-all" -> testMapPgsDumpAll = true;
-            case "--clean-temps" -> cleanTemps = true;
-            case "--test-random" -> testRandom = true;
-            case "--test-crush" -> testCrush = true;
-            case "--save" -> save = true;
-            case "--upmap-active" -> unsupported = name;
-            case "--dump" -> {
-                print = true;
-                dumpFormat = Objects.requireNonNullElse(line.valueIf(next -> true), "");
-            }
-            case "--tree" -> {
-                tree = true;
-                treeFormat = Objects.requireNonNullElse(line.valueIf(next -> true), "");
-            }
-            case "--createsimple" -> {
-                createSimple = true;
-                numOsds = number(line.value());
-            }
-            case "--pg-bits", "--osd-pg-bits" -> pgBits = number(line.value());
-            case "--pgp-bits", "--osd-pgp-bits" -> pgpBits = number(line.value());
-            case "--export-crush" -> exportCrush = line.value();
-            case "--import-crush" -> importCrush = line.value();
-            case "--test-map-pg" -> testMapPg = line.value();
-            case "--test-map-object" -> testMapObject = line.value();
-            case "--pool" -> pool = number(line.value());
-            case "--pg-num" -> pgNum = number(line.value());
-            case "--mark-out" -> markOut = number(line.value());
-            case "--mark-up" -> markUp = number(line.value());
-            case "--mark-in" -> markIn = number(line.value()) >= 0;
-            case "--apply-incremental" -> applyIncremental = line.value();
-            case "-o", "--output" -> output = line.value();
-            case "--adjust-crush-weight" -> adjustCrushWeight = line.value();
-            case "--range-first" -> rangeFirst = number(line.value());
-            case "--range-last" -> rangeLast = number(line.value());
-            case "--upmap", "--upmap-cleanup", "--upmap-max", "--upmap-deviation", "--upmap-pool" -> {
-                line.value();
-                unsupported = name;
-            }
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static int number(String text) {
-        try {
-            return Integer.decode(text);
-        } catch (NumberFormatException e) {
-            throw new CommandFailed("The option value '" + text + "' is invalid");
+        CommandLine.ParseResult given = new CephStyleParser(this).greedy().parse(words);
+        print |= given.hasMatchedOption("--dump");
+        tree = given.hasMatchedOption("--tree");
+        createSimple = given.hasMatchedOption("--createsimple");
+        if (upmap != null) {
+            given.originalArgs().stream()
+                    .filter(word -> word.startsWith("--upmap"))
+                    .forEach(word -> unsupported = word.split("=", 2)[0]);
         }
     }
 
