@@ -74,7 +74,7 @@ public final class PlacementGroup extends PgMembership implements PgListener {
         this.host = host;
         this.peering = peering;
         tasks = new PgTasks(this, host);
-        storage = new PgStorage(this, tasks, this, host.store(), () -> environment);
+        storage = new PgStorage(this, tasks, this, host.store(), host.objectContextCounters(), () -> environment);
         driver = new PeeringDriver(this, storage, tasks, host, peering);
         recount = new PgStatsRecount(this, storage, tasks, host.recovery().counts());
         writes = new PgWriteReplicator(

@@ -1,6 +1,7 @@
 package io.spirula.osd.pgcore;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.store.CacheCounters;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.op.ObjectContextCache;
 import io.spirula.osd.op.OpEnvironment;
@@ -32,6 +33,7 @@ public final class PgStorage {
             PgTasks tasks,
             PgListener listener,
             ObjectStore store,
+CacheCounters cacheCounters,
             Supplier<OpEnvironment> environment) {
         this.pg = pg;
         this.tasks = tasks;
@@ -39,7 +41,7 @@ public final class PgStorage {
         this.environment = environment;
         collection = CollectionId.of(pg.id());
         contexts = new ObjectContextCache(
-                store, collection, IDLE_CONTEXTS, pg.members()::oldestValid, listener::checkLoaded);
+                store, collection, IDLE_CONTEXTS, cacheCounters, pg.members()::oldestValid, listener::checkLoaded);
         statistics = new PgStatsTracker(pg, this, listener);
     }
 
