@@ -113,7 +113,7 @@ final class ClientOpDriver {
             locked = context;
             resume();
         };
-        if (context.acquire(reads, op.traits().writeOrdered(), granted)) {
+        if (context.acquire(reads, op.traits().writeOrdered(), op.sequence, granted)) {
             locked = context;
             return Outcome.CONTINUE;
         }

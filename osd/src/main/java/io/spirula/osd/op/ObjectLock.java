@@ -1,6 +1,7 @@
 package io.spirula.osd.op;
 
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +19,14 @@ public abstract sealed class ObjectLock permits ObjectContext {
         EXCLUSIVE
     }
 
-    private record Waiter(Mode mode, Runnable granted) {}
+    /** The sequence number of the OSD's own operations, which wait at the end of the queue. */
+    private static final long UNORDERED = 0;
+
+    private record Waiter(Mode mode, long sequence, Runnable granted) {}
 
     private @Nullable Mode held;
     private int holders;
-    private final ArrayDeque<Waiter> waiters = new ArrayDeque<>(0);
+    private final List<Waiter> waiters = new ArrayList<>(0);
     private boolean waking;
     private @Nullable Object closedBy;
 
@@ -33,13 +37,36 @@ public abstract sealed class ObjectLock permits ObjectContext {
      * @param writes whether the operation is ordered with changes
      */
     public boolean acquire(boolean reads, boolean writes, Runnable granted) {
+        return acquire(reads, writes, UNORDERED, granted);
+    }
+
+    /**
+     * Takes the lock for a client's request. A request that starts over goes ahead of the later ones that still wait.
+     *
+     * @param sequence the request's positive place in the order of its PG
+     */
+    public boolean acquire(boolean reads, boolean writes, long sequence, Runnable granted) {
         Mode mode = !writes ? Mode.READ : reads ? Mode.EXCLUSIVE : Mode.WRITE;
-        if (waiters.isEmpty() && compatible(mode)) {
+        int place = placeOf(sequence);
+        if (place == 0 && compatible(mode)) {
             take(mode);
             return true;
         }
-        waiters.add(new Waiter(mode, granted));
+        waiters.add(place, new Waiter(mode, sequence, granted));
         return false;
+    }
+
+    private int placeOf(long sequence) {
+        int place = waiters.size();
+        for (int i = place - 1; sequence != UNORDERED && i >= 0; i--) {
+            long other = waiters.get(i).sequence;
+            if (other > sequence) {
+                place = i;
+            } else if (other != UNORDERED) {
+                break;
+            }
+        }
+        return place;
     }
 
     public void release() {
@@ -84,12 +111,10 @@ public abstract sealed class ObjectLock permits ObjectContext {
         }
         waking = true;
         try {
-            Waiter next = waiters.peek();
-            while (next != null && compatible(next.mode)) {
-                waiters.remove();
+            while (!waiters.isEmpty() && compatible(waiters.getFirst().mode)) {
+Waiter next = waiters.removeFirst();
                 take(next.mode);
                 next.granted.run();
-                next = waiters.peek();
             }
         } finally {
             waking = false;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.s3.lock;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.Versioning;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.EventHoldDuration;
