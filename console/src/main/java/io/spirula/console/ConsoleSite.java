@@ -1,6 +1,6 @@
 package io.spirula.console;
 
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.command.Json;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param singleSignOn whether the login page offers single sign-on; called on the threads of requests
  */
-public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implements HttpServer.Handler {
+public record ConsoleSite(Server server, BooleanSupplier singleSignOn) implements BlockingHttpPort.Handler {
     /** The daemon that serves the console. A gateway has only the S3 pages. */
     public enum Server {
         MANAGER,

@@ -1,6 +1,6 @@
 package io.spirula.console;
 
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.env.Clock;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>The browser returns from another site, so the cookie with its ticket is SameSite=Lax. The session's cookie can be
  * Strict: only the request for the static start page lacks it, and that page's own requests have it.
  */
-public final class OidcLogin implements HttpServer.Handler {
+public final class OidcLogin implements BlockingHttpPort.Handler {
     /** The start of both paths. */
     public static final String PATH = "/api/auth/oidc/";
 
@@ -51,7 +51,7 @@ public final class OidcLogin implements HttpServer.Handler {
     }
 
     private final Sessions sessions;
-    private final HttpServer.Handler others;
+    private final BlockingHttpPort.Handler others;
     private final Clock clock;
     private final RandomGenerator random;
     private final OidcTransport transport = new HttpOidcTransport();
@@ -67,7 +67,7 @@ public final class OidcLogin implements HttpServer.Handler {
      * @param others serves all other paths
      * @param random must be unpredictable and thread-safe
      */
-    public OidcLogin(Sessions sessions, HttpServer.Handler others, Clock clock, RandomGenerator random) {
+    public OidcLogin(Sessions sessions, BlockingHttpPort.Handler others, Clock clock, RandomGenerator random) {
         this.sessions = sessions;
         this.others = others;
         this.clock = clock;

@@ -2,7 +2,7 @@ package io.spirula.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.env.Clock;
@@ -37,7 +37,7 @@ class OidcLoginTest implements OidcLogin.Sessions, Clock {
     })
     void theSecretGoesWhereTheProviderTakesIt(String method, String secret, String inHeader, String inForm)
             throws IOException {
-        try (HttpServer provider = HttpServer.listen(
+        try (BlockingHttpPort provider = BlockingHttpPort.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, request -> answer(request, method))) {
             settings = new OidcClientSettings(
                     "http://127.0.0.1:" + provider.address().getPort(),

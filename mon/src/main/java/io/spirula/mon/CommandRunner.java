@@ -9,8 +9,8 @@ import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.IgnoredCommandArguments;
+import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.control.CommandAuthorizer;
-import io.spirula.common.control.FairRequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
@@ -84,7 +84,7 @@ public final class CommandRunner {
     private final BiConsumer<LogEntry.Level, String> managerAudit;
     private final ManagerCommandHandler manager;
     private final ManagerReportCache reports;
-    private final FairRequestQueue queue;
+    private final ClientRequestQueue queue;
     private final LogRateLimiter reads;
     private final LogRateLimiter denials;
     private final LogRateLimiter failures;
@@ -102,7 +102,7 @@ public final class CommandRunner {
             ManagerCommandHandler manager,
             ManagerReportCache reports,
             BiConsumer<LogEntry.Level, String> managerAudit,
-            FairRequestQueue queue,
+            ClientRequestQueue queue,
             Clock clock) {
         this.queue = queue;
         reads = new LogRateLimiter(clock);
@@ -120,7 +120,7 @@ public final class CommandRunner {
      * Returns the queue that schedules client requests fairly between their senders. Every client request must pass
      * through it.
      */
-    public FairRequestQueue queue() {
+    public ClientRequestQueue queue() {
         return queue;
     }
 

@@ -3,7 +3,7 @@ package io.spirula.mon;
 import io.spirula.common.auth.AuthCaps;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.control.FairRequestQueue;
+import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.Message;
@@ -52,7 +52,7 @@ final class RoutedRequests {
     private final BiConsumer<MonSession, Integer> mapsFrom;
 
     private final MonOpTracker ops;
-    private final FairRequestQueue queue;
+    private final ClientRequestQueue queue;
     private final Clock clock;
     private final SortedMap<Long, UnansweredRequest> requests = new TreeMap<>();
     /** The unanswered requests that peons have forwarded. The peons forward them again to the next leader. */
@@ -69,7 +69,7 @@ final class RoutedRequests {
             BiConsumer<Integer, Message> peers,
             BiConsumer<MonSession, Integer> mapsFrom,
             MonOpTracker ops,
-            FairRequestQueue queue,
+            ClientRequestQueue queue,
             Clock clock) {
         this.queue = queue;
         this.ops = ops;

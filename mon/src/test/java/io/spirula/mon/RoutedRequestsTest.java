@@ -7,7 +7,7 @@ import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.Json;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.FairRequestQueue;
+import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.maps.mon.MonMap;
@@ -21,6 +21,7 @@ import io.spirula.common.message.mon.RemoveSnaps;
 import io.spirula.common.message.quorum.Forward;
 import io.spirula.common.message.quorum.MonFeatures;
 import io.spirula.common.message.quorum.Route;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -55,7 +56,7 @@ class RoutedRequestsTest {
             (rank, message) -> forwarded.add(message),
             (s, e) -> {},
             ops,
-            new FairRequestQueue(reactor, () -> 0, () -> 0),
+            new ClientRequestQueue(reactor, new ThrottleLedger(reactor.clock()), () -> 0, () -> 0),
             reactor.clock());
 
     @BeforeEach

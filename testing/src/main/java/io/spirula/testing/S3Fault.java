@@ -2,12 +2,12 @@ package io.spirula.testing;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.http.HttpHandler;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.io.IOException;
 import java.time.Duration;

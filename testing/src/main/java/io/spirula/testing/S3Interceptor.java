@@ -1,10 +1,10 @@
 package io.spirula.testing;
 
 import io.spirula.common.env.Reactor;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.http.HttpHandler;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.object.HttpTime;

@@ -1,9 +1,12 @@
 package io.spirula.simulator;
 
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.Keyring;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityName;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosBuilder;
 import io.spirula.mgr.stats.PgMap;
@@ -14,8 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimCluster {
     private static final Duration FOR_EVER = Duration.ofDays(10);
+    private static final EntityName ADMIN = EntityName.client("admin");
+    private static final int TENANTS = 3;
 
     private final ExcusedObjects excused = new ExcusedObjects();
     private final Simulation simulation;
@@ -66,13 +73,33 @@ public final class SimCluster {
         List<EntityAddr> addrs = IntStream.rangeClosed(1, monitorCount)
                 .mapToObj(i -> EntityAddr.msgr2("10.0.0." + i, 3300, 0))
                 .toList();
-        blueprint = ClusterBlueprint.of(osdCount, "cephx", addrs, options, simulation.newRandom(), operator.now());
+        var plain = ClusterBlueprint.of(osdCount, "cephx", addrs, options, simulation.newRandom(), operator.now());
+        blueprint = simulation.hasTenants() ? withTenants(plain) : plain;
         for (int rank = 0; rank < monitorCount; rank++) {
             monitors.add(new SimMonitor(rank, blueprint, network, blueprint::monMap));
         }
         for (int id = 0; id < osdCount; id++) {
             osds.add(new SimOsd(id, "host" + id % hostCount, blueprint, network, operator, hasRealStores));
         }
+    }
+
+    /** Adds keys with the administrator's secret. They cannot manage keys, so the monitors throttle them. */
+    private static ClusterBlueprint withTenants(ClusterBlueprint plain) {
+        Keyring keyring = plain.keyring();
+        var auth = new EntityAuth(
+                Objects.requireNonNull(keyring.key(ADMIN)),
+                new TreeMap<>(Map.of("mon", "allow rw", "mgr", "allow *", "osd", "allow *", "mds", "allow *")));
+        for (int i = 0; i < TENANTS; i++) {
+            keyring = keyring.with(EntityName.client("tenant" + i), auth);
+        }
+        return new ClusterBlueprint(plain.fsid(), keyring, plain.monitorAddrs(), plain.conf());
+    }
+
+    /** Returns the name of the key that the clients on a host use. */
+    public EntityName keyOf(String host) {
+        return simulation.hasTenants() && !host.endsWith(operator.name())
+                ? EntityName.client("tenant" + Math.floorMod(host.hashCode(), TENANTS))
+                : ADMIN;
     }
 
     public Simulation simulation() {
@@ -137,7 +164,11 @@ public final class SimCluster {
      * would stop the simulation, and throws IllegalStateException.
      */
     public RadosBuilder client(SimHost host) {
-        return blueprint.client().environment(network.environment(host)).option("host", host.name());
+        return blueprint
+                .client()
+                .name(keyOf(host.name()).toString())
+                .environment(network.environment(host))
+                .option("host", host.name());
     }
 
     /** Returns a builder for a client whose operations never time out within a run. */

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * A host with one process. A crash loses the process's memory, timers, tasks and connections; the next process starts
@@ -15,6 +17,8 @@ public final class SimHost implements Reactor, Clock {
     private final Simulation simulation;
     private final String name;
     private final List<Runnable> onCrash = new ArrayList<>();
+    private final RandomGenerator taskCosts;
+    private long cpuNanos;
     private long incarnation;
     private boolean up = true;
     private Duration clockSkew = Duration.ZERO;
@@ -29,6 +33,7 @@ public final class SimHost implements Reactor, Clock {
     public SimHost(Simulation simulation, String name) {
         this.simulation = simulation;
         this.name = name;
+        taskCosts = new SplittableRandom(31 * simulation.seed() + name.hashCode());
     }
 
     public String name() {
@@ -176,6 +181,19 @@ public final class SimHost implements Reactor, Clock {
             thaw(stalledUntilNanos);
         }
         return (frozenAtNanos >= 0 ? frozenAtNanos : simulation.nowNanos()) - lostNanos;
+    }
+
+    /**
+     * Draws the CPU time since the last call, if the simulation has tenants. Most tasks cost a part of a time slice,
+     * and a few exceed every burst. The other clocks stand still during a task.
+     */
+    @Override
+    public long cpuNanos() {
+        if (simulation.hasTenants()) {
+            int kind = taskCosts.nextInt(200);
+            cpuNanos += taskCosts.nextLong(kind == 0 ? 2_000_000_000 : kind < 20 ? 10_000_000 : 500_000);
+        }
+        return cpuNanos;
     }
 
     @Override

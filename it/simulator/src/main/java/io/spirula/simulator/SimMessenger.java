@@ -13,6 +13,7 @@ import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.TrafficCounters;
 import io.spirula.common.msgr.registry.DaemonMessages;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -126,6 +127,11 @@ public final class SimMessenger implements Messenger {
     @Override
     public void setSelf(EntityId id) {
         real.setSelf(id);
+    }
+
+    @Override
+    public void reportTo(ThrottleLedger ledger) {
+        real.reportTo(ledger);
     }
 
     @Override

@@ -35,6 +35,7 @@ public final class Simulation {
     private final long seed;
     private final SplittableRandom root;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
+    private boolean hasTenants;
     private long nowNanos;
     private long order;
     private long executed;
@@ -45,6 +46,21 @@ public final class Simulation {
     public Simulation(long seed) {
         this.seed = seed;
         this.root = new SplittableRandom(seed);
+    }
+
+    /** Creates a simulation that {@linkplain #hasTenants has tenants} if its seed is divisible by three. */
+    public static Simulation sometimesWithTenants(long seed) {
+        Simulation simulation = new Simulation(seed);
+        simulation.hasTenants = seed % 3 == 0;
+        return simulation;
+    }
+
+    /**
+     * Returns whether clients have different keys and tasks have random costs, so that the daemons' schedulers pause
+     * and interleave requests.
+     */
+    public boolean hasTenants() {
+        return hasTenants;
     }
 
     public long seed() {

@@ -3,7 +3,7 @@ package io.spirula.mds.caps;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.env.Reactor;
-import io.spirula.mds.state.FairScheduler;
+import io.spirula.mds.state.ClientWorkQueue;
 import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
@@ -35,7 +35,7 @@ public record CoherenceServices(
             RankClusterAccess cluster,
             Reactor reactor,
             MemoryLimits limits,
-            FairScheduler scheduler,
+            ClientWorkQueue scheduler,
             Map<Long, MdsSession> sessions,
             BiConsumer<MdsSession, Inode> written) {
         var realms = new SnapRealmNotifier(tree, reactor.clock(), scheduler, sessions.values());

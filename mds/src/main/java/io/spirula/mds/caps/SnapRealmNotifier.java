@@ -9,7 +9,7 @@ import io.spirula.common.message.cephfs.ClientSnap;
 import io.spirula.common.message.cephfs.SnapRealm;
 import io.spirula.mds.state.AncestorSearch;
 import io.spirula.mds.state.Cap;
-import io.spirula.mds.state.FairScheduler;
+import io.spirula.mds.state.ClientWorkQueue;
 import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
 public final class SnapRealmNotifier {
     private static final int MAX_INODES_PER_MESSAGE = 65_536;
 
-    /** The cost in bytes that the fair scheduler charges for the examination of one capability. */
+    /** The cost in bytes that the tenant scheduler charges for the examination of one capability. */
     private static final int SCAN_COST_BYTES = 4;
 
     private record CachedRootSnapTrace(long seq, Instant modified, Bytes plain, Bytes dated) {}
 
     private final FileTree tree;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final Collection<MdsSession> sessions;
     private final SnapTraceBarrier barrier;
     private CachedRootSnapTrace root = new CachedRootSnapTrace(0, Instant.EPOCH, Bytes.EMPTY, Bytes.EMPTY);
@@ -54,7 +54,7 @@ public final class SnapRealmNotifier {
      *
      * @param sessions a view of all sessions
      */
-    public SnapRealmNotifier(FileTree tree, Clock clock, FairScheduler scheduler, Collection<MdsSession> sessions) {
+    public SnapRealmNotifier(FileTree tree, Clock clock, ClientWorkQueue scheduler, Collection<MdsSession> sessions) {
         this.tree = tree;
         this.scheduler = scheduler;
         this.sessions = sessions;

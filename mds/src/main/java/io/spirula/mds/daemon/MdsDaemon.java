@@ -41,6 +41,7 @@ import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
@@ -109,6 +110,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private final BeaconSender beacon;
     private final MgrReporter reports;
     private final PerfRegistry counters = new PerfRegistry();
+    private final ThrottleLedger tenants;
     private final CommandTable commands = new CommandTable();
     private final Set<Connection> clients = new LinkedHashSet<>();
     private MdsMap map = MdsMap.EMPTY;
@@ -137,7 +139,10 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         services = new RankMonRequestSender(reactor, env.random(), messenger, monitors, log);
         reports = new MgrReporter(env.config(), reactor, messenger, monitors, counters);
         beacon = new BeaconSender(env, reactor, monitors, () -> rank == null ? List.of() : rank.health());
-        new AdminCommands(env.config(), counters).register(commands);
+        tenants = new ThrottleLedger(reactor.clock()).follow(env.config());
+        messenger.reportTo(tenants);
+        counters.add(tenants.counters());
+        new AdminCommands(env.config(), counters, tenants).register(commands);
         commands.add("status", "high-level status of MDS", "mds", "r", call -> Json.answer(call, status()));
         new RankCommands(commands, this::rank).register();
     }
@@ -294,7 +299,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private Rank newRank(int number) {
         var pools = new ObjecterRadosIo(reactor, services.objecter, counters, this::refused);
         var pool = new MetadataPoolIo(pools, map.metadataPool(), number, this);
-        return new Rank(env.settings(), reactor, services, pool, beacon, env.hooks(), counters);
+        return new Rank(env.settings(), reactor, services, pool, beacon, env.hooks(), counters, tenants);
     }
 
     private Json status() {

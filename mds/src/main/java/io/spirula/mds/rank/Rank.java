@@ -19,6 +19,7 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.mon.MdsHealthMetric;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.data.SnapshotPurge;
 import io.spirula.mds.hook.FsHook;
@@ -28,8 +29,8 @@ import io.spirula.mds.request.RequestServer;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.CephxKeyResourceUsage;
 import io.spirula.mds.state.CephxKeyUsageTable;
+import io.spirula.mds.state.ClientWorkQueue;
 import io.spirula.mds.state.ExportedSubtree;
-import io.spirula.mds.state.FairScheduler;
 import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MdsSettings;
@@ -77,7 +78,7 @@ public final class Rank {
     private final BeaconControl beacon;
     private final RankStorage storage;
     private final CephxKeyUsageTable accounts;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final FileTree tree;
     private final UnfinishedRepairFlag repairMark;
     private final MetadataIoHealth ioHealth;
@@ -97,7 +98,8 @@ public final class Rank {
             MetadataPoolIo pool,
             BeaconControl beacon,
             List<FsHook> installed,
-            PerfRegistry registry) {
+            PerfRegistry registry,
+            ThrottleLedger tenants) {
         this.settings = settings;
         this.reactor = reactor;
         this.cluster = cluster;
@@ -105,7 +107,7 @@ public final class Rank {
         storage = RankStorage.of(reactor, pool, cluster.log(), settings.segmentBytes());
         Journal journal = storage.journal();
         accounts = new CephxKeyUsageTable(settings.limits());
-        scheduler = new FairScheduler(reactor, settings.limits().poolBytes() / 2, journal::isBehind);
+        scheduler = new ClientWorkQueue(reactor, tenants, settings.limits().poolBytes() / 2, journal::isBehind);
         tree = FileTree.of(storage, reactor, settings, scheduler, accounts, cluster.log());
         ioHealth = new MetadataIoHealth(storage.pools(), cluster, reactor.clock());
         repairMark = new UnfinishedRepairFlag(tree.subtrees(), tree.damage(), journal);
@@ -454,8 +456,8 @@ public final class Rank {
     }
 
     /**
-     * Queues a client's message in the {@link FairScheduler}, under the client's cephx key. A session renewal is served
-     * at once instead, so that an otherwise idle key does not count as competing for time.
+     * Queues a client's message in the {@link ClientWorkQueue}, under the client's cephx key. A session renewal is
+     * served at once instead, so that an otherwise idle key does not count as competing for time.
      */
     private void schedule(Connection client, Message message) {
         CephxKeyResourceUsage account = sessions.accountOf(client);

@@ -7,8 +7,8 @@ import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.pg.ListSnapsResponse;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.data.ChangedFileRanges;
+import io.spirula.mds.state.ClientWorkQueue;
 import io.spirula.mds.state.ErrnoException;
-import io.spirula.mds.state.FairScheduler;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RetryException;
@@ -33,7 +33,7 @@ final class BlockDiff {
 
     private static final int RANGE_BYTES = 100;
 
-    /** The cost in bytes that the fair scheduler charges for one OSD read. */
+    /** The cost in bytes that the tenant scheduler charges for one OSD read. */
     private static final int READ_COST_BYTES = 4096;
 
     private final MdsRequest request;
@@ -51,7 +51,7 @@ final class BlockDiff {
         ranges = new ChangedFileRanges(layout, wanted.size().bytes(), snapshots);
     }
 
-    static RequestResult run(MdsRequest request, RadosIo pools, FairScheduler scheduler) {
+    static RequestResult run(MdsRequest request, RadosIo pools, ClientWorkQueue scheduler) {
         if (request.blockDiff != null) {
             return request.blockDiff.result();
         }

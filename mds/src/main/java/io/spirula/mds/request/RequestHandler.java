@@ -8,8 +8,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.types.Errno;
+import io.spirula.mds.state.ClientWorkQueue;
 import io.spirula.mds.state.ErrnoException;
-import io.spirula.mds.state.FairScheduler;
 import io.spirula.mds.state.RankClusterAccess;
 import io.spirula.mds.store.RankStorage;
 import java.util.List;
@@ -29,7 +29,7 @@ final class RequestHandler {
 
     private final RankStorage storage;
     private final RankClusterAccess cluster;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final LayoutOps layouts;
     private final VirtualXattrs virtualXattrs;
     private final XattrOps xattrs;
@@ -38,7 +38,7 @@ final class RequestHandler {
     private final SnapshotOps snapshots;
     private final Map<MdsOp, Operation> operations;
 
-    RequestHandler(RankStorage storage, RankClusterAccess cluster, FairScheduler scheduler) {
+    RequestHandler(RankStorage storage, RankClusterAccess cluster, ClientWorkQueue scheduler) {
         this.storage = storage;
         this.cluster = cluster;
         this.scheduler = scheduler;

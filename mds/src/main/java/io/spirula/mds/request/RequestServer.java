@@ -15,14 +15,15 @@ import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.metrics.Counter;
 import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounters;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.CephxKeyResourceUsage;
+import io.spirula.mds.state.ClientWorkQueue;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.ExportPin;
 import io.spirula.mds.state.ExportedSubtree;
-import io.spirula.mds.state.FairScheduler;
 import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
@@ -72,7 +73,7 @@ public final class RequestServer {
     private final RankClusterAccess cluster;
     private final Reactor reactor;
     private final MdsSettings settings;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final CoherenceServices coherence;
     final FsChangeHookInvoker hooks;
     final ReplyBuilder replies;
@@ -99,7 +100,7 @@ public final class RequestServer {
             RankClusterAccess cluster,
             Reactor reactor,
             MdsSettings settings,
-            FairScheduler scheduler,
+            ClientWorkQueue scheduler,
             CoherenceServices coherence,
             FsChangeHookInvoker hooks,
             Collection<MdsSession> sessions) {
@@ -155,6 +156,7 @@ public final class RequestServer {
             session.send(replies.bare(message, Errno.EOPNOTSUPP, Bytes.EMPTY));
             ended.run();
         } else if (!admits(session.account, message)) {
+            scheduler.record(session.account, "requests in flight", ThrottleLedger.Effect.REFUSED);
             session.send(replies.bare(message, Errno.EBUSY, Bytes.EMPTY));
             ended.run();
         } else if (session.beginRequest(message.tid())) {
@@ -193,7 +195,10 @@ public final class RequestServer {
         if (session.account.hasRoomFor(session) || request.op == MdsOp.SETFILELOCK || request.isReplay()) {
             return;
         }
-        ErrnoException.unless(reactor.clock().nanoTime() - request.startNanos < MEMORY_WAIT_NANOS, Errno.ENOMEM);
+        boolean waits = reactor.clock().nanoTime() - request.startNanos < MEMORY_WAIT_NANOS;
+        scheduler.record(
+                session.account, "cache memory", waits ? ThrottleLedger.Effect.QUEUED : ThrottleLedger.Effect.REFUSED);
+        ErrnoException.unless(waits, Errno.ENOMEM);
         request.release();
         request.settle();
         awaitingMemory.add(request);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The resources that all sessions of one cephx key use. Its memory consists of the inodes that its capabilities keep in
@@ -35,7 +36,7 @@ public final class CephxKeyResourceUsage {
     public final String key;
     final Set<MdsSession> sessions = new LinkedHashSet<>();
     final CephxKeyUsageTable accounts;
-    final FairScheduler.Queue queue = new FairScheduler.Queue();
+    ClientWorkQueue.@Nullable Share work;
     long usedBytes;
 
     private final Map<Connection, Long> undelivered = new LinkedHashMap<>();
@@ -212,6 +213,10 @@ public final class CephxKeyResourceUsage {
     }
 
     boolean isIdle() {
-        return sessions.isEmpty() && usedBytes == 0 && requestBytes == 0 && leaseCount == 0 && queue.isIdle();
+        return sessions.isEmpty()
+                && usedBytes == 0
+                && requestBytes == 0
+                && leaseCount == 0
+                && (work == null || work.isIdle());
     }
 }

@@ -19,7 +19,7 @@ public final class DirectoryFragmenter {
     private final Journal journal;
     private final DirectoryCache cache;
     private final NamespaceMutator namespace;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final long splitNames;
     private final long splitBytes;
 
@@ -27,7 +27,7 @@ public final class DirectoryFragmenter {
             Journal journal,
             DirectoryCache cache,
             NamespaceMutator namespace,
-            FairScheduler scheduler,
+            ClientWorkQueue scheduler,
             MdsSettings settings) {
         this.journal = journal;
         this.cache = cache;

@@ -25,7 +25,7 @@ public record FileTree(
             RankStorage storage,
             Reactor reactor,
             MdsSettings settings,
-            FairScheduler scheduler,
+            ClientWorkQueue scheduler,
             CephxKeyUsageTable accounts,
             ClusterLog log) {
         Journal journal = storage.journal();

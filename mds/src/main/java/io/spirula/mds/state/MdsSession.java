@@ -80,7 +80,7 @@ public final class MdsSession implements Journal.Journalable {
 
     private final Journal journal;
     private final AuditLog audit;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final long metadataBytes;
     private final Deque<QueuedMessage> outbox = new ArrayDeque<>();
     private final Deque<QueuedMessage> acknowledgements = new ArrayDeque<>();
@@ -101,7 +101,7 @@ public final class MdsSession implements Journal.Journalable {
     private long opensInNamespace;
 
     /** Creates the sessions of a rank. */
-    public record Factory(Journal journal, AuditLog audit, FairScheduler scheduler, CephxKeyUsageTable accounts) {
+    public record Factory(Journal journal, AuditLog audit, ClientWorkQueue scheduler, CephxKeyUsageTable accounts) {
         /**
          * Creates a session in the state RECONNECTING.
          *

@@ -29,7 +29,7 @@ public final class MetadataFetcher {
     /** The number of stored bounds. Inode tables whose ids are equal modulo this prime share one. */
     static final int BOUNDS = 65_521;
 
-    /** The fair scheduler charges a read this many times less than a write of the same size. */
+    /** The tenant scheduler charges a read this many times less than a write of the same size. */
     private static final int DISCOUNT = 8;
 
     private record QueuedMetadataRead(long bytes, Consumer<Runnable> start) {}
@@ -60,14 +60,14 @@ public final class MetadataFetcher {
     }
 
     private final OmapTableReader tables;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final Map<Long, Long> bounds = new HashMap<>();
     private final Map<Long, LongConsumer> debtors = new HashMap<>();
     private final ReadQueue ordinary = new ReadQueue(16 << 20);
     private final ReadQueue largeInodes = new ReadQueue(4 << 20);
     private final ReadQueue largeDirectories = new ReadQueue(4 << 20);
 
-    MetadataFetcher(OmapTableReader tables, FairScheduler scheduler) {
+    MetadataFetcher(OmapTableReader tables, ClientWorkQueue scheduler) {
         this.tables = tables;
         this.scheduler = scheduler;
     }

@@ -42,7 +42,7 @@ public final class NamespaceMutator {
     private final SnapshotTable snapshots;
     private final SnapRealms realms;
     private final SubtreeMap subtrees;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final DirectoryFragmenter fragmenter;
     private final Map<Long, StatisticsRecount> recounts = new HashMap<>();
     private final Set<Inode> changedQuotas = new LinkedHashSet<>();
@@ -54,7 +54,7 @@ public final class NamespaceMutator {
             InodeCache cache,
             SnapshotTable snapshots,
             SubtreeMap subtrees,
-            FairScheduler scheduler,
+            ClientWorkQueue scheduler,
             MdsSettings settings) {
         this.scheduler = scheduler;
         this.subtrees = subtrees;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotTable {
     /**
-     * The cost in bytes that the fair scheduler charges for a snapshot change: all clients learn of it, and every PG
+     * The cost in bytes that the tenant scheduler charges for a snapshot change: all clients learn of it, and every PG
      * trims a removed snapshot.
      */
     private static final int CHANGE_COST_BYTES = 512 << 10;
@@ -76,7 +76,7 @@ public final class SnapshotTable {
     }
 
     private final Journal journal;
-    private final FairScheduler scheduler;
+    private final ClientWorkQueue scheduler;
     private final NavigableMap<Long, Snapshot> byId = new TreeMap<>();
 
     /** The removed snapshots whose data may still exist. */
@@ -87,7 +87,7 @@ public final class SnapshotTable {
     private long changedIn;
     private Instant modified = Instant.EPOCH;
 
-    public SnapshotTable(Journal journal, FairScheduler scheduler) {
+    public SnapshotTable(Journal journal, ClientWorkQueue scheduler) {
         this.scheduler = scheduler;
         this.journal = journal;
     }

@@ -32,6 +32,7 @@ import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.monclient.AuditLog;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.mds.rank.Rank;
@@ -116,7 +117,15 @@ public final class TestFileSystem {
         @SuppressWarnings("NullAway") // The rank keeps this object, but does not call it before the constructor ends.
         private Daemon() {
             var pool = new MetadataPoolIo(pools.connect(scope), METADATA_POOL, 0, this);
-            rank = new Rank(settings, scope, this, pool, this, List.of(), new PerfRegistry());
+            rank = new Rank(
+                    settings,
+                    scope,
+                    this,
+                    pool,
+                    this,
+                    List.of(),
+                    new PerfRegistry(),
+                    new ThrottleLedger(scope.clock()));
             new RankCommands(commands, () -> rank).register();
             tick();
         }

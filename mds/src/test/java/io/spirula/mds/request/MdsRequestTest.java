@@ -9,11 +9,12 @@ import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CoherenceServices;
 import io.spirula.mds.harness.TestFileSystem;
+import io.spirula.mds.state.ClientWorkQueue;
 import io.spirula.mds.state.ErrnoException;
-import io.spirula.mds.state.FairScheduler;
 import io.spirula.mds.state.FileTree;
 import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.RetryException;
@@ -70,7 +71,8 @@ class MdsRequestTest {
         var cluster = fs.daemon();
         RankStorage storage = cluster.rank.storage();
         MdsSettings settings = MdsSettings.of(Config.defaults(), 1 << 30);
-        FairScheduler scheduler = new FairScheduler(fs.reactor, 1 << 20, () -> false);
+        ClientWorkQueue scheduler =
+                new ClientWorkQueue(fs.reactor, new ThrottleLedger(fs.reactor), 1 << 20, () -> false);
         var coherence = CoherenceServices.of(
                 tree, storage, cluster, fs.reactor, settings.limits(), scheduler, Map.of(), (session, inode) -> {});
         var events = new FsEventLog(storage.journal(), storage.tables(), cluster.log(), cluster.logLimit());

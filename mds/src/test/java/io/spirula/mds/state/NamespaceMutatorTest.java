@@ -10,6 +10,7 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.monclient.ClusterLog;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.it.support.Tier;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.MetadataPoolIo;
@@ -40,7 +41,7 @@ class NamespaceMutatorTest {
         var journal = new Journal(idle, pool, 4 << 20);
         journal.salvage(damage -> {});
         var tables = new OmapTableReader(pool, journal);
-        var scheduler = new FairScheduler(idle, 0, () -> false);
+        var scheduler = new ClientWorkQueue(idle, new ThrottleLedger(idle.clock()), 0, () -> false);
         var subtrees = new SubtreeMap(idle, journal);
         var accounts = new CephxKeyUsageTable(new MemoryLimits(Long.MAX_VALUE));
         var damage = new DamageTable(proxy(ClusterLog.class, (self, method, args) -> null));

@@ -177,6 +177,7 @@ public final class MgrDaemon implements MonToMgrInterface {
         messenger.setDispatcher(inbox.guarded(server));
         TrafficCounters traffic = new TrafficCounters();
         messenger.countIn(traffic);
+        messenger.reportTo(server.tenants());
         registerProcessCommands(config, traffic);
     }
 
@@ -267,7 +268,8 @@ public final class MgrDaemon implements MonToMgrInterface {
     private void registerProcessCommands(Config config, TrafficCounters traffic) {
         PerfRegistry counters = new PerfRegistry();
         counters.add(traffic.perfCounters());
-        new AdminCommands(config, counters).register(processCommands);
+        counters.add(server.tenants().counters());
+        new AdminCommands(config, counters, server.tenants()).register(processCommands);
         processCommands.add("mgr_status", "Dump mgr status", "mgr", "r", call -> {
             Json status = Json.object().put("mgrmap_epoch", cluster.mgrMap().epoch());
             return Json.answer(call, status.put("initialized", true));

@@ -1,6 +1,6 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
@@ -51,7 +51,7 @@ public final class DashboardModule implements ManagerModule {
     private final TlsCertificateCommands certificates;
     private final HostInventory hosts;
     private final MetricsHistory history = new MetricsHistory();
-    private @Nullable HttpServer server;
+    private @Nullable BlockingHttpPort server;
     private @Nullable S3Proxy proxy;
     private @Nullable DashboardServerSettings applied;
     /**
@@ -131,7 +131,7 @@ public final class DashboardModule implements ManagerModule {
             InetSocketAddress address = settings.socketAddress();
             SSLContext context = context(settings);
             deactivate();
-            HttpServer started = HttpServer.listen(address, context, api(settings));
+            BlockingHttpPort started = BlockingHttpPort.listen(address, context, api(settings));
             server = started;
             applied = settings;
             uri = uri(settings, started.address());
@@ -157,7 +157,7 @@ public final class DashboardModule implements ManagerModule {
                 : null;
     }
 
-    private HttpServer.Handler api(DashboardServerSettings settings) {
+    private BlockingHttpPort.Handler api(DashboardServerSettings settings) {
         RouteTable routes = new RouteTable();
         PgMap pgMap = reports.pgMap();
         LoginRoutes logins = new LoginRoutes(access, accounts, settings, reactor.clock());

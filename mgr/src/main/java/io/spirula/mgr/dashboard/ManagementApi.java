@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.admin.http.ApiError;
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.command.CommandException;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * it to its route. Errors are JSON objects with the reason. Paths outside the API serve the dashboard's static files.
  */
 record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, HttpToManagerBridge manager, ConsoleSite site)
-        implements HttpServer.Handler {
+        implements BlockingHttpPort.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
 
     /**

@@ -1,6 +1,6 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.types.Uuid;
@@ -20,12 +20,12 @@ final class SharedMetricsPort {
     private static final Map<Key, SharedMetricsPort> OPEN = new HashMap<>();
 
     private final List<PrometheusModule> members = new CopyOnWriteArrayList<>();
-    private final HttpServer server;
+    private final BlockingHttpPort server;
 
     private record Key(Uuid cluster, InetSocketAddress address) {}
 
     private SharedMetricsPort(InetSocketAddress address) throws IOException {
-        server = HttpServer.listen(address, null, this::answer);
+        server = BlockingHttpPort.listen(address, null, this::answer);
     }
 
     /** Adds a manager to the listener at an address, which the first manager opens. */

@@ -11,7 +11,7 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.FairRequestQueue;
+import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
@@ -32,6 +32,7 @@ import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.mgrlink.MgrToMonInterface;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
@@ -60,7 +61,8 @@ public final class DaemonServer implements Dispatcher {
     private final LocalMonitorClient monitor;
     private final DaemonReports reports;
     private final DaemonReportListener listener;
-    private final FairRequestQueue queue;
+    private final ThrottleLedger tenants;
+    private final ClientRequestQueue queue;
     private final AuthSettings auth;
     private final Uuid fsid;
     private final Clock clock;
@@ -97,10 +99,16 @@ public final class DaemonServer implements Dispatcher {
         fsid = cluster.monMap().fsid();
         clock = reactor.clock();
         lines = new LogRateLimiter(clock);
+        tenants = new ThrottleLedger(clock).follow(config);
         // The monitor's queue charges for commits.
-        queue = new FairRequestQueue(reactor, connections::size, () -> 0);
+        queue = new ClientRequestQueue(reactor, tenants, connections::size, () -> 0);
         statsPeriodSeconds = (int) config.get(MGR_STATS_PERIOD).toSeconds();
         statsThreshold = config.get(MGR_STATS_THRESHOLD).intValue();
+    }
+
+    /** Returns the record of the clients that the manager has throttled. */
+    public ThrottleLedger tenants() {
+        return tenants;
     }
 
     /** Applies a new OSD map to the PG map, and drops the health metrics of OSDs that are down. */

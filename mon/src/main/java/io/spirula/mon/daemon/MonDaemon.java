@@ -20,10 +20,10 @@ import io.spirula.common.command.CommandTable;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigDerivedValue;
 import io.spirula.common.config.MgrConfigReportEncoder;
+import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.CommandOutputFormats;
-import io.spirula.common.control.FairRequestQueue;
 import io.spirula.common.control.OsdIdParser;
 import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.control.SingleTaskTimer;
@@ -48,6 +48,7 @@ import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.TrafficCounters;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -283,6 +284,7 @@ public final class MonDaemon {
 
         CommandTable table = new CommandTable();
         adminTable = new CommandTable();
+        ThrottleLedger tenants = new ThrottleLedger(clock).follow(config);
         CommandRunner commands = new CommandRunner(
                 table,
                 proposals,
@@ -290,7 +292,7 @@ public final class MonDaemon {
                 this::runInManager,
                 reports,
                 this::auditManager,
-                new FairRequestQueue(reactor, sessions::count, paxos::lastCommitted),
+                new ClientRequestQueue(reactor, tenants, sessions::count, paxos::lastCommitted),
                 clock);
         disks = new MonDiskHealth(name, store::diskUsage, config);
         versions = new OldVersionHealth(config, clock);
@@ -331,6 +333,7 @@ public final class MonDaemon {
 
         TrafficCounters traffic = new TrafficCounters();
         messenger.countIn(traffic);
+        messenger.reportTo(tenants);
         MonAdminSocketCommands admin = new MonAdminSocketCommands(
                 monmap,
                 osdmap,
@@ -338,9 +341,8 @@ public final class MonDaemon {
                 sessions,
                 table,
                 ops,
-                config,
-                List.of(paxos.counters().group(), traffic.perfCounters()));
-        admin.register(adminTable);
+                List.of(paxos.counters().group(), traffic.perfCounters(), tenants.counters()));
+        admin.register(adminTable, config, tenants);
         new ElectionAdminCommands(membership.connectivity(), membership).register(adminTable);
         elections = admin.elections();
         manager = new EmbeddedManagerHost(

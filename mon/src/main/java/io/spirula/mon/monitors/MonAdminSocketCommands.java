@@ -16,6 +16,7 @@ import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.stats.StoreStatfs;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.monmap.MonmapService;
@@ -38,7 +39,6 @@ public final class MonAdminSocketCommands {
     private final MonSessionMap sessions;
     private final CommandTable cluster;
     private final PerfRegistry counters = new PerfRegistry();
-    private final AdminCommands admin;
     private final ElectionCounters elections;
     private final MonOpTracker ops;
 
@@ -55,7 +55,6 @@ public final class MonAdminSocketCommands {
             MonSessionMap sessions,
             CommandTable cluster,
             MonOpTracker ops,
-            Config config,
             List<PerfCounters> more) {
         this.monmap = monmap;
         this.osdmap = osdmap;
@@ -72,11 +71,10 @@ public final class MonAdminSocketCommands {
         counters.add(monitor);
         counters.add(cluster());
         more.forEach(counters::add);
-        admin = new AdminCommands(config, counters);
     }
 
-    public void register(CommandTable table) {
-        admin.register(table);
+    public void register(CommandTable table, Config config, ThrottleLedger tenants) {
+        new AdminCommands(config, counters, tenants).register(table);
         table.add("sessions", "list existing sessions", "mon", "r", this::sessions);
         borrow(table, "mon_status", "report status of monitors");
         borrow(table, "quorum_status", "report status of monitor quorum");

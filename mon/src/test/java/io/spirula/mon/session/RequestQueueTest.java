@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.control.FairRequestQueue;
+import io.spirula.common.control.ClientRequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.message.Ping;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 class RequestQueueTest {
     private final ManualReactor reactor = new ManualReactor();
-    private final FairRequestQueue queue = new FairRequestQueue(reactor, () -> 0, () -> 1);
+    private final ClientRequestQueue queue =
+            new ClientRequestQueue(reactor, new ThrottleLedger(reactor.clock()), () -> 0, () -> 1);
     private final List<String> handled = new ArrayList<>();
 
     private boolean submit(String id, int bytes, Consumer<Runnable> work) {

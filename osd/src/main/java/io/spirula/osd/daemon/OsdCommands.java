@@ -9,7 +9,6 @@ import io.spirula.common.command.Json;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.osd.OsdSuperblock;
-import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.optracker.OpHistory;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.pg.ScrubScheduler;
@@ -37,11 +36,11 @@ final class OsdCommands {
             OsdBootSequence boot,
             ScrubScheduler scrubs,
             OsdInspectionCommands inspection,
-            PerfRegistry counters) {
+            AdminCommands common) {
         this.core = core;
         this.host = host;
         this.boot = boot;
-        new AdminCommands(host.config(), counters).register(table);
+        common.register(table);
         inspection.register(own);
         new StoreCommands(core.store, host.pgs, host.clock()).register(own);
         new PgActivityCommands(host, host.pgs, scrubs, new StoreBench(host)).register(own);

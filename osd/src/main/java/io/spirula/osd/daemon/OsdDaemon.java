@@ -1,5 +1,6 @@
 package io.spirula.osd.daemon;
 
+import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.command.CommandTable;
@@ -14,6 +15,7 @@ import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.TrafficCounters;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.cls.ObjectClassRegistry;
@@ -99,13 +101,16 @@ public final class OsdDaemon {
         shutdown = new OsdShutdown(core, host.reports, boot);
 
         TrafficCounters traffic = new TrafficCounters();
-        core.network.countIn(traffic);
+        ThrottleLedger tenants = new ThrottleLedger(host.clock()).follow(host.config());
+        core.network.countIn(traffic, tenants);
+        counters.add(tenants.counters());
         counters.add(host.metrics.counters());
         host.store.counters().forEach(counters::add);
         counters.add(traffic.perfCounters());
 
         OsdInspectionCommands inspection = new OsdInspectionCommands(core, host, heartbeats, beacons);
-        commands = new OsdCommands(core, host, boot, scrubScheduler, inspection, counters);
+        commands = new OsdCommands(
+                core, host, boot, scrubScheduler, inspection, new AdminCommands(host.config(), counters, tenants));
         new OsdDispatcher(core, host, scrubScheduler, heartbeats, commands, boot, shutdown, host.sessions)
                 .attach(core.network);
     }

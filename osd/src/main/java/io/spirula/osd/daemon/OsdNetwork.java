@@ -2,6 +2,7 @@ package io.spirula.osd.daemon;
 
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.TrafficCounters;
+import io.spirula.common.tenant.ThrottleLedger;
 import java.util.List;
 
 /**
@@ -32,9 +33,12 @@ public record OsdNetwork(
         heartbeatBack.bind(settings.clusterAddr().withPort(0).withNonce(nonce));
     }
 
-    void countIn(TrafficCounters traffic) {
+    void countIn(TrafficCounters traffic, ThrottleLedger tenants) {
         List.of(clients, cluster, heartbeatFront, heartbeatBack, heartbeatClient)
-                .forEach(m -> m.countIn(traffic));
+                .forEach(m -> {
+                    m.countIn(traffic);
+                    m.reportTo(tenants);
+                });
     }
 
     /** Refuses clients, OSDs and other peers without certain features from now on. */

@@ -112,7 +112,7 @@ public abstract sealed class ObjectLock permits ObjectContext {
         waking = true;
         try {
             while (!waiters.isEmpty() && compatible(waiters.getFirst().mode)) {
-Waiter next = waiters.removeFirst();
+                Waiter next = waiters.removeFirst();
                 take(next.mode);
                 next.granted.run();
             }

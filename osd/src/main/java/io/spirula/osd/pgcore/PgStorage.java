@@ -33,7 +33,7 @@ public final class PgStorage {
             PgTasks tasks,
             PgListener listener,
             ObjectStore store,
-CacheCounters cacheCounters,
+            CacheCounters cacheCounters,
             Supplier<OpEnvironment> environment) {
         this.pg = pg;
         this.tasks = tasks;

@@ -1,11 +1,11 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.LoopStep;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

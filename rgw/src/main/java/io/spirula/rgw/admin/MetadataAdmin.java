@@ -2,12 +2,12 @@ package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.LoopStep;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,8 @@ import static io.spirula.common.config.RgwConf.RGW_USER_MAX_BUCKETS;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.OperationMask;
@@ -15,8 +17,6 @@ import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.ratelimit.RateLimit;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.auth;
 
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.stream.ByteSource;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

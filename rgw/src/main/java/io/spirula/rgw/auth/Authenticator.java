@@ -2,17 +2,19 @@ package io.spirula.rgw.auth;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.env.Clock;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.common.tenant.SharedBudget;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.checksum.VerifyingByteSource;
-import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Locale;
@@ -43,15 +45,15 @@ public final class Authenticator {
     private final Clock clock;
     private final SigningKeyCache signingKeys = new SigningKeyCache();
     /** Bounds the memory of request bodies that must be buffered before their signature can be verified. */
-    private final RequestBodyBudget unverified;
+    private final SharedBudget.Account unverified;
 
     public Authenticator(SecretKeyLookup keys, Clock clock) {
-        this(keys, clock, Runtime.getRuntime().maxMemory());
+        this(keys, clock, Runtime.getRuntime().maxMemory(), new ThrottleLedger(clock));
     }
 
     /** @param heapBytes the share of the heap of the reactor that uses this authenticator */
-    public Authenticator(SecretKeyLookup keys, Clock clock, long heapBytes) {
-        unverified = new RequestBodyBudget(heapBytes);
+    public Authenticator(SecretKeyLookup keys, Clock clock, long heapBytes, ThrottleLedger tenants) {
+        unverified = BufferedBody.newBudget(heapBytes, tenants).newAccount("(unverified)");
         this.keys = keys;
         this.clock = clock;
     }
@@ -167,7 +169,7 @@ public final class Authenticator {
             if (named != null) {
                 return CompletableFuture.completedFuture(signed(request, signature, key, named));
             }
-            RequestBodyBudget.Reservation memory = unverified.share();
+            BufferedBody memory = new BufferedBody(unverified);
             return memory.read(request.body(), UNNAMED_BODY_MAX)
                     .whenComplete((body, error) -> memory.release())
                     .thenCompose(body -> {

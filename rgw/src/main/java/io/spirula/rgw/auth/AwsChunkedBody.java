@@ -1,11 +1,11 @@
 package io.spirula.rgw.auth;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.AbstractByteSource;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.stream.AbstractByteSource;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Locale;

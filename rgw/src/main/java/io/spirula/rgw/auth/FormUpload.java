@@ -1,15 +1,15 @@
 package io.spirula.rgw.auth;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.AbstractByteSource;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
-import io.spirula.rgw.stream.AbstractByteSource;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.LoopStep;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

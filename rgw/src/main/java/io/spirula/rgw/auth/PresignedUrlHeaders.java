@@ -1,8 +1,8 @@
 package io.spirula.rgw.auth;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.spirula.rgw.auth;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.auth;
 
 import io.spirula.common.aws.Hmac;
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;

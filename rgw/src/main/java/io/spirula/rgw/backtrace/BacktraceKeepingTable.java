@@ -2,6 +2,8 @@ package io.spirula.rgw.backtrace;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.Backtrace.VersionRecord;
 import io.spirula.rgw.backtrace.BucketIndexFormat.Part;
 import io.spirula.rgw.backtrace.BucketIndexFormat.Version;
@@ -11,9 +13,7 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

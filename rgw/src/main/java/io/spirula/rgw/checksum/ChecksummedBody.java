@@ -1,10 +1,10 @@
 package io.spirula.rgw.checksum;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.stream.ByteSource;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.checksum;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.stream.AbstractByteSource;
-import io.spirula.rgw.stream.ByteSource;
+import io.spirula.common.stream.AbstractByteSource;
+import io.spirula.common.stream.ByteSource;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

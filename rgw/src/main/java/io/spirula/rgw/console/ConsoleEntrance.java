@@ -1,9 +1,9 @@
 package io.spirula.rgw.console;
 
 import io.spirula.common.aws.Hmac;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.http.HttpHandler;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
 import java.util.concurrent.CompletableFuture;
 

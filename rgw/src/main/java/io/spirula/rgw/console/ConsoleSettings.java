@@ -1,11 +1,11 @@
 package io.spirula.rgw.console;
 
 import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.console.s3.GatewayEndpoint;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.s3.S3ServiceOptions;
-import io.spirula.rgw.stream.ByteSource;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.spirula.rgw.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.BlockingReactorCall;
-import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.aws.AwsCredentials;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * Serves the console's S3 pages for a gateway. Users log in with an access key, and the console signs their requests
  * with it. Requests run on threads that may block.
  */
-public final class GatewayConsole implements HttpServer.Handler, AutoCloseable {
+public final class GatewayConsole implements BlockingHttpPort.Handler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayConsole.class);
     /** Cookies ignore ports, so the name differs from that of the manager's cookie. */
     private static final String COOKIE = "rgw_console";

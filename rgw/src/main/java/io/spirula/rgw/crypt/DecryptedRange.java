@@ -1,8 +1,8 @@
 package io.spirula.rgw.crypt;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.ByteSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

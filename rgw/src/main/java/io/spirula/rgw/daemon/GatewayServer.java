@@ -1,12 +1,15 @@
 package io.spirula.rgw.daemon;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.http.ConnectionAdmission;
+import io.spirula.common.http.HttpServer;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.stream.ReactorLink;
 import io.spirula.console.OidcLogin;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.console.ConsoleEntrance;
@@ -15,10 +18,9 @@ import io.spirula.rgw.console.GatewayConsole;
 import io.spirula.rgw.console.WebIdentitySessions;
 import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.http.ConnectionAdmission;
-import io.spirula.rgw.http.HttpFrontend;
 import io.spirula.rgw.http.HttpHandler;
 import io.spirula.rgw.http.HttpZoneTransport;
+import io.spirula.rgw.http.S3HttpService;
 import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.http.WebhookSender;
 import io.spirula.rgw.iam.CredentialLookup;
@@ -32,12 +34,10 @@ import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.stream.ReactorLink;
 import io.spirula.rgw.sync.MultisiteAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -83,12 +83,12 @@ public final class GatewayServer implements AutoCloseable {
     private final HttpZoneTransport otherZones;
     private final KafkaSender kafka;
     private final WorkerThreads workers;
-    private final List<HttpFrontend> frontends = new ArrayList<>();
+    private final List<HttpServer> frontends = new ArrayList<>();
     private final ConnectionAdmission connections;
     private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
     private final S3ServiceOptions options;
     private @Nullable GatewayConsole console;
-    private @Nullable HttpServer consoleServer;
+    private @Nullable BlockingHttpPort consoleServer;
     private volatile boolean closed;
 
     private GatewayServer(
@@ -103,11 +103,10 @@ public final class GatewayServer implements AutoCloseable {
         this.gateway = site.gateway();
         options = settings.service();
         workers = new WorkerThreads(reactor);
-        connections = new ConnectionAdmission(limits(heapBytes), reactor.clock());
+        connections = new ConnectionAdmission(limits(heapBytes), reactor.clock(), gateway.tenants());
         gateway.shareHeap(heapBytes, reactors.size());
         addressing = new RequestTargetParser(settings.domains(), settings.websites());
-        service = new S3Service(
-                gateway, reactor, authenticator(gateway), addressing, settings.service(), GatewayServer::cpuNanos);
+        service = new S3Service(gateway, reactor, authenticator(gateway), addressing, settings.service());
         serveOn(reactor, gateway, service, ReactorLink.NONE, settings);
         countConnections(service.counters());
         gateway.cacheCounters().register(service.counters(), "cache", "users, buckets and settings");
@@ -144,18 +143,18 @@ public final class GatewayServer implements AutoCloseable {
             MainReactorCallbacks callbacks = new MainReactorCallbacks(events, site, toMain);
             layer.observe(callbacks);
             layer.replicate(callbacks);
-            S3Service s3 = service.onReactor(layer, other.reactor(), authenticator(layer), GatewayServer::cpuNanos);
+            S3Service s3 = service.onReactor(layer, other.reactor(), authenticator(layer));
             serveOn(other.reactor(), layer, s3, toMain, settings);
         }
     }
 
     /** Returns the limits. A gateway with a part of the heap also leaves the other daemons their file descriptors. */
-    private static HttpFrontend.Limits limits(long heapBytes) {
+    private static HttpServer.Limits limits(long heapBytes) {
         long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                         - (heapBytes < Runtime.getRuntime().maxMemory() ? unix.getOpenFileDescriptorCount() : 0)
                 : Long.MAX_VALUE;
-        return HttpFrontend.Limits.of(heapBytes, descriptors);
+        return HttpServer.Limits.of(heapBytes, descriptors);
     }
 
     /** Adds counters that upstream Ceph lacks. */
@@ -175,7 +174,7 @@ public final class GatewayServer implements AutoCloseable {
     }
 
     private static Authenticator authenticator(GatewayStorageLayer layer) {
-        return new Authenticator(new CredentialLookup(layer), layer.clock(), layer.heapBytes());
+        return new Authenticator(new CredentialLookup(layer), layer.clock(), layer.heapBytes(), layer.tenants());
     }
 
     /** Prepares one reactor to serve requests. */
@@ -195,17 +194,6 @@ public final class GatewayServer implements AutoCloseable {
         return CompletableFuture.allOf(routers.values().stream()
                 .map(router -> router.main().reversed().call(router.gateway().usageLog()::flush))
                 .toArray(CompletableFuture[]::new));
-    }
-
-    private static long cpuNanos() {
-        return ThreadMxBeanHolder.THREADS.getCurrentThreadCpuTime();
-    }
-
-    /**
-     * Holds the thread MXBean, so that the JDK's management classes are loaded only when users compete for CPU time.
-     */
-    private static final class ThreadMxBeanHolder {
-        static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     }
 
     /** Opens a gateway with one reactor, which does not listen yet. */
@@ -261,8 +249,7 @@ public final class GatewayServer implements AutoCloseable {
         console = new GatewayConsole(gateway, reactor, new SecureRandom(), settings);
         var handler =
                 new OidcLogin(new WebIdentitySessions(console, settings), console, gateway.clock(), new SecureRandom());
-        consoleServer =
-                HttpServer.listenWithEngines(address, certificate == null ? null : certificate::newEngine, handler);
+        consoleServer = BlockingHttpPort.listen(address, certificate, gateway.tenants(), handler);
         keepReloading(certificate, consoleServer.address());
         return consoleServer.address().getPort();
     }
@@ -270,9 +257,10 @@ public final class GatewayServer implements AutoCloseable {
     /** Starts to serve S3 through a handler that wraps the gateway's own. Returns the port. */
     public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate, UnaryOperator<HttpHandler> wrap)
             throws IOException {
-        List<HttpFrontend.ReactorHandler> handlers = new ArrayList<>();
-        routers.forEach((own, router) -> handlers.add(new HttpFrontend.ReactorHandler(own, wrap.apply(router))));
-        HttpFrontend frontend = HttpFrontend.listen(handlers, address, certificate, connections);
+        List<HttpServer.ReactorService> handlers = new ArrayList<>();
+        routers.forEach((own, router) ->
+                handlers.add(new HttpServer.ReactorService(own, new S3HttpService(wrap.apply(router)))));
+        HttpServer frontend = HttpServer.listen(handlers, address, certificate, connections);
         frontends.add(frontend);
         keepReloading(certificate, address);
         return frontend.port();
@@ -321,6 +309,7 @@ public final class GatewayServer implements AutoCloseable {
     public PerfRegistry counters() {
         PerfRegistry counters = new PerfRegistry();
         counters.add(service.counters());
+        counters.add(gateway.tenants().counters());
         return counters;
     }
 
@@ -346,7 +335,7 @@ public final class GatewayServer implements AutoCloseable {
         if (reactor.aborted().isDone()) { // Its sockets are closed, and it runs no more tasks.
             kafka.close();
         } else {
-            frontends.forEach(HttpFrontend::close);
+            frontends.forEach(HttpServer::close);
             reactor.execute(kafka::close);
             site.close();
             otherZones.close();

@@ -1,8 +1,8 @@
 package io.spirula.rgw.daemon;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.stream.BackgroundTasks;

@@ -1,13 +1,13 @@
 package io.spirula.rgw.daemon;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ReactorLink;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.gateway.ObjectChangeObserver;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.store.RowCompareAndSet;
-import io.spirula.rgw.stream.ReactorLink;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Connects a further reactor of a gateway to the events and the replication, which run on its main reactor. Their
  * records are added to a change on the calling reactor, and the main reactor sends them.
  */
-record MainReactorCallbacks(ObjectChangeObserver observer, MultisiteCallbacks zones, ReactorLink main)
+public record MainReactorCallbacks(ObjectChangeObserver observer, MultisiteCallbacks zones, ReactorLink main)
         implements ObjectChangeObserver, MultisiteCallbacks {
     @Override
     public Runnable observe(

@@ -367,6 +367,7 @@ public final class RgwMain {
                 MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
                 AdminSocketService unusedSocket = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
+            DaemonOwner.on(reactor, () -> gateway.objects().tenants().follow(config));
             PrometheusScrapeHandler.MetricsCollector own = metrics(
                     MetricsEndpoint.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
             metrics.setSource(() -> SyncMetrics.add(own.read(), gateway.site(), instance()));
@@ -409,7 +410,7 @@ public final class RgwMain {
             return null;
         }
         CommandTable commands = new CommandTable();
-        new AdminCommands(config, gateway.counters()).register(commands);
+        new AdminCommands(config, gateway.counters(), gateway.objects().tenants()).register(commands);
         return DaemonOwner.on(reactor, () -> AdminSocketService.open(config, commands, reactor, log));
     }
 

@@ -3,9 +3,9 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AbstractByteSource;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.AbstractByteSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ final class BlobReader extends AbstractByteSource {
     private long left;
     private boolean abandoned;
     private final Queue<CompletableFuture<Bytes>> ahead = new ArrayDeque<>();
-    private StreamMemoryBudget.@Nullable Reservation memory;
+    private StreamBuffers.@Nullable Reservation memory;
 
     /**
      * Creates a stream of {@code length} bytes from the concatenation of the given blobs.
@@ -73,7 +73,7 @@ final class BlobReader extends AbstractByteSource {
         if (memory == null) {
             memory = store.memory().download(BlobStore.PIECE_BYTES, left);
         }
-        StreamMemoryBudget.Reservation share = memory;
+        StreamBuffers.Reservation share = memory;
         while (!abandoned && left > 0 && ahead.size() < WINDOW && share.borrow(ahead.size())) {
             ahead.add(read(
                     Math.min(share.pieceBytes(), store.throttle().isContended() ? STEP_BYTES : BlobStore.PIECE_BYTES)));

@@ -2,6 +2,9 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.ChunkCipher;
@@ -11,10 +14,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BufferRetention;
-import io.spirula.rgw.stream.ByteAccumulator;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -190,7 +190,7 @@ final class BlobWriter {
 
     private CompletableFuture<WriteResult> writeBlob(long expectedLength) {
         long expected = stored(expectedLength < 0 ? MAX_BYTES : expectedLength);
-        StreamMemoryBudget.Reservation memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
+        StreamBuffers.Reservation memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
         int pieceBytes = memory.pieceBytes();
         String id = names.blob(bucketId);
         BlobRef planned = new BlobRef(place, id, expected, pieceBytes);
@@ -269,7 +269,7 @@ final class BlobWriter {
     }
 
     /** Completes when the write window and the memory budget allow another piece to be written. */
-    private CompletableFuture<Void> awaitWriteSlot(StreamMemoryBudget.Reservation memory) {
+    private CompletableFuture<Void> awaitWriteSlot(StreamBuffers.Reservation memory) {
         return AsyncLoop.whileTrue(() -> {
             CompletableFuture<Void> oldest = writes.peek();
             return oldest == null || !oldest.isDone() && writes.size() < WINDOW && memory.borrow(writing)
@@ -279,7 +279,7 @@ final class BlobWriter {
     }
 
     /** Tracks a piece write in flight. Each write beyond the first needs memory borrowed from the budget. */
-    private void track(CompletableFuture<Void> write, StreamMemoryBudget.Reservation memory) {
+    private void track(CompletableFuture<Void> write, StreamBuffers.Reservation memory) {
         writing++;
         writes.add(write.whenComplete((x, error) -> {
             writing--;

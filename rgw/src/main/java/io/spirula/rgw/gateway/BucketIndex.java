@@ -3,6 +3,8 @@ package io.spirula.rgw.gateway;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
 import io.spirula.rgw.gateway.BucketObjects.RequiredVersionPosition;
 import io.spirula.rgw.gateway.ObjectChangeObserver.ObjectChangeKind;
@@ -15,8 +17,6 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.AttemptOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

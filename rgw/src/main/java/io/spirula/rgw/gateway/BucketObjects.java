@@ -2,6 +2,8 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
@@ -12,8 +14,6 @@ import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

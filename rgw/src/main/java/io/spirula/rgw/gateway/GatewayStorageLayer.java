@@ -3,6 +3,9 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.store.CacheCounters;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.common.stream.ReactorLink;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.backtrace.BacktraceKeepingTable;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.crypt.DataKey;
@@ -18,8 +21,6 @@ import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.store.WriteForwardingTable;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.FutureFailures;
-import io.spirula.rgw.stream.ReactorLink;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 import io.spirula.rgw.usage.UsageLog;
@@ -93,6 +94,7 @@ public final class GatewayStorageLayer {
     private final ActiveDownloads downloads;
     private final UsageLog usageLog;
     private final AccessDeniedLog denials;
+    private final ThrottleLedger tenants;
     private final Map<String, String> global;
     private volatile int reactors;
     private volatile long gatewayHeapBytes;
@@ -117,13 +119,14 @@ public final class GatewayStorageLayer {
         this.store = store;
         this.main = main == null ? this : main;
         this.toMain = toMain;
+        this.tenants = main == null ? new ThrottleLedger(clock) : main.tenants;
         this.queues = main == null ? new RowUpdateQueues() : main.queues.through(toMain);
         this.reactors = main == null ? 1 : main.reactors;
         this.gatewayHeapBytes = main == null ? Runtime.getRuntime().maxMemory() : main.gatewayHeapBytes;
         this.data = new ObjectDataContext(
                 store,
                 StorageClassPlacement.of(global),
-                new StreamMemoryBudget(heapBytes() / HEAP_PER_UPLOADS),
+                new StreamBuffers(heapBytes() / HEAP_PER_UPLOADS, tenants),
                 WorkerPool.NONE,
                 main == null ? new BackgroundTasks(clock) : main.background());
         this.clock = clock;
@@ -177,7 +180,7 @@ public final class GatewayStorageLayer {
     public void shareHeap(long bytes, int count) {
         gatewayHeapBytes = bytes;
         reactors = count;
-        StreamMemoryBudget memory = new StreamMemoryBudget(heapBytes() / HEAP_PER_UPLOADS);
+        StreamBuffers memory = new StreamBuffers(heapBytes() / HEAP_PER_UPLOADS, tenants);
         data = new ObjectDataContext(store, data.placement(), memory, data.workers(), data.background());
     }
 
@@ -189,6 +192,11 @@ public final class GatewayStorageLayer {
     /** Returns whether the store {@linkplain GatewayStore#isLocal is on this machine}. */
     public boolean hasLocalStore() {
         return store.isLocal();
+    }
+
+    /** Returns the record of the users whom any reactor of this gateway has throttled. */
+    public ThrottleLedger tenants() {
+        return tenants;
     }
 
     /**

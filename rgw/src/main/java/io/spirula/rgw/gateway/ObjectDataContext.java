@@ -14,14 +14,14 @@ import io.spirula.rgw.stream.WorkerPool;
 record ObjectDataContext(
         GatewayStore driver,
         StorageClassPlacement placement,
-        StreamMemoryBudget memory,
+        StreamBuffers memory,
         WorkerPool workers,
         BackgroundTasks background,
         UserThrottle throttle) {
     ObjectDataContext(
             GatewayStore driver,
             StorageClassPlacement placement,
-            StreamMemoryBudget memory,
+            StreamBuffers memory,
             WorkerPool workers,
             BackgroundTasks background) {
         this(driver, placement, memory, workers, background, UserThrottle.NONE);

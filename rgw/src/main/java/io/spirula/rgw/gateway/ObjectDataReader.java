@@ -1,10 +1,10 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.DecryptedRange;
 import io.spirula.rgw.store.ActiveDownloads;
-import io.spirula.rgw.stream.ByteSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

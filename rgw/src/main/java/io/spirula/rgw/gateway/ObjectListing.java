@@ -2,13 +2,13 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.env.Clock;
 import io.spirula.common.store.LruMap;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.ReactorLink;
 import io.spirula.rgw.gateway.Quota.UsageAmount;
-import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.ReactorLink;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

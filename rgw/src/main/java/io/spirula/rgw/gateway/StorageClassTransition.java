@@ -3,12 +3,12 @@ package io.spirula.rgw.gateway;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.http;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers the requests of a front end, on its reactor. */

@@ -4,8 +4,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.http.ServerTls;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -13,11 +15,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509KeyManager;
 
 /** A server's certificate chain with its private key. */
-public final class TlsCertificate {
+public final class TlsCertificate implements ServerTls {
     private interface PemSource {
         ServerCertificate read() throws IOException;
     }
@@ -92,9 +93,9 @@ public final class TlsCertificate {
         }
     }
 
-    /** Returns the TLS engine for a new connection, with the latest certificate. */
-    public SSLEngine newEngine() {
-        return context.newEngine(ByteBufAllocator.DEFAULT);
+    @Override
+    public SslHandler newHandler(ByteBufAllocator allocator) {
+        return context.newHandler(allocator);
     }
 
     SslContext context() {

@@ -1,7 +1,6 @@
 /**
- * The HTTP/1.1 front end, on Netty. Turns what arrives into {@code Request} values, and sends {@code Response} values.
- * Bodies stream in both directions: a connection reads only when its request's handler asks for more. The package also
- * has the gateway's HTTP clients, for other zones and for the endpoints of topics.
+ * Connects the gateway to the HTTP server and clients of {@code common.http}: S3's requests and errors, certificates,
+ * calls to other zones, and the endpoints of topics.
  */
 @org.jspecify.annotations.NullMarked
 package io.spirula.rgw.http;

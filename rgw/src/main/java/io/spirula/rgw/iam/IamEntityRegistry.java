@@ -1,12 +1,12 @@
 package io.spirula.rgw.iam;
 
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.gateway.NamedDocumentStore.Edit;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.ThrottledTable;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.LoopStep;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.iam;
 
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

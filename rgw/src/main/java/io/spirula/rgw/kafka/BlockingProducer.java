@@ -1,9 +1,9 @@
 package io.spirula.rgw.kafka;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.notification.KafkaBroker;
 import io.spirula.rgw.notification.KafkaEndpoint;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

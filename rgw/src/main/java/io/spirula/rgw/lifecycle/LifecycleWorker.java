@@ -1,6 +1,7 @@
 package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -8,7 +9,6 @@ import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.lifecycle.LifecycleProgress.Status;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,7 @@
 package io.spirula.rgw.message;
 
-import io.spirula.rgw.stream.ByteSource;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
 
 /**
  * An HTTP request with a streaming body.
@@ -26,9 +27,6 @@ public record Request(
      */
     public static final String SENDER = ":sender";
 
-    /** The estimated memory of a parsed header or query parameter in addition to its characters. */
-    public static final int FIELD_BYTES = 200;
-
     public Request(
             String method,
             String path,
@@ -43,10 +41,10 @@ public record Request(
     /** Estimates the memory in bytes of the parsed request line and headers, including their decoded copies. */
     public long headBytes() {
         long bytes = 3L * (path.length() + rawQuery.length())
-                + (long) FIELD_BYTES * query.all().size();
+                + (long) Headers.FIELD_BYTES * query.all().size();
         for (String name : headers.names()) {
             for (String value : headers.all(name)) {
-                bytes += FIELD_BYTES + 2L * (name.length() + value.length());
+                bytes += Headers.FIELD_BYTES + 2L * (name.length() + value.length());
             }
         }
         return bytes;

@@ -1,5 +1,6 @@
 package io.spirula.rgw.message;
 
+import io.spirula.common.http.message.Headers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;

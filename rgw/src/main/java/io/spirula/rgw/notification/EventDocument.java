@@ -2,13 +2,13 @@ package io.spirula.rgw.notification;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
+import io.spirula.common.http.message.Headers;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.xml.XmlWriter;

@@ -1,12 +1,12 @@
 package io.spirula.rgw.notification;
 
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.LoopStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -76,7 +76,8 @@ public final class Authorizer {
             case Right.Capability capability -> identity.capability(capability);
             case Right.AdminFlag set -> identity.adminFlag(set.flag());
             case Right.OfEveryUser unused -> identity.only(Right.Only.SIGNED_BY_USER);
-            case Right.Only kind -> identity.only(kind);
+            case Right.ByLocalTool unused -> null;
+case Right.Only kind -> identity.only(kind);
         };
     }
 

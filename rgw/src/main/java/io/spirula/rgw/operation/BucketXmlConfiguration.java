@@ -1,8 +1,8 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.xml.XmlElement;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.operation;
 
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Action;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;

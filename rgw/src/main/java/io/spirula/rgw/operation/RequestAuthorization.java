@@ -1,10 +1,10 @@
 package io.spirula.rgw.operation;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.CallerResolver;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.CachedTable;

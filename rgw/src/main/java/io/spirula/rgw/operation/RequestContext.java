@@ -1,6 +1,9 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.checksum.VerifyingByteSource;
@@ -15,11 +18,9 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.iam.Caller;
-import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.RequestBodyBudget;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Action;
@@ -27,7 +28,6 @@ import io.spirula.rgw.policy.EvaluationBudget;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.store.WriteForwardingTable;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
@@ -56,7 +56,7 @@ public record RequestContext(
         RequestAuthorization authorization,
         AuthenticatedRequest sender,
         Caller caller,
-        RequestBodyBudget.Reservation memory,
+        BufferedBody memory,
         ResponseKeepAlive keepAlive,
         EvaluationBudget budget,
         UserThrottle pace,

@@ -1,7 +1,7 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;

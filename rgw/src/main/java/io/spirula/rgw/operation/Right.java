@@ -93,6 +93,9 @@ public sealed interface Right {
     /** An action that every user has, because it reveals and changes nothing. */
     record OfEveryUser(String actionName) implements Right {}
 
+    /** A change by an operator's tool that has opened the store itself. No operation of the gateway declares it. */
+    record ByLocalTool(String actionName) implements Right {}
+
     /** An admin capability, such as {@code users=write}. */
     record Capability(String type, boolean writes) implements Right {
         @Override

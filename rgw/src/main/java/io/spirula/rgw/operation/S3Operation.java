@@ -1,6 +1,6 @@
 package io.spirula.rgw.operation;
 
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import java.util.concurrent.CompletableFuture;
 
 /** One operation of S3. Its route has its {@link DeclaredRights}. */

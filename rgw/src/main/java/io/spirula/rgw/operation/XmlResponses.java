@@ -1,9 +1,9 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
-import io.spirula.rgw.stream.ByteSource;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.spirula.rgw.policy;
 
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
 package io.spirula.rgw.ratelimit;
 
 import io.spirula.common.env.Reactor;
+import io.spirula.common.tenant.SharedBudget;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.message.S3Error;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -15,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
  * once, their buffers would have to be small, and an overloaded gateway would lose most of its throughput.
  *
  * <p>A transfer stops counting once it has waited for its client for a while, is stuck in the store, or has run for
- * some seconds. So neither slow clients, nor an unavailable placement group, nor large objects hold up the queue.
- * {@link RequestMemoryBudget} bounds its length. Reactor only.
+ * some seconds. So neither slow clients, nor an unavailable placement group, nor large objects hold up the queue. The
+ * memory for requests bounds its length. Reactor only.
  */
 public final class TransferQueue {
     /** The most bytes for which one transfer counts. Larger objects need no larger buffers. */
@@ -31,16 +33,15 @@ public final class TransferQueue {
     private static final Duration CHECK_PAUSE = Duration.ofMillis(25);
 
     private final Reactor reactor;
-    private final long limitBytes;
+    private final SharedBudget.Account countedBytes;
     private final Queue<Transfer> queued = new ArrayDeque<>(1);
     private final Set<Transfer> counted = new LinkedHashSet<>();
-    private long countedBytes;
     private boolean isCheckScheduled;
 
-    /** Creates a queue that starts no transfer while others count for {@code limitBytes} or more. */
-    public TransferQueue(Reactor reactor, long limitBytes) {
+    /** Creates a queue that starts no transfer while the running ones have used up an account. */
+    public TransferQueue(Reactor reactor, SharedBudget.Account countedBytes) {
         this.reactor = reactor;
-        this.limitBytes = limitBytes;
+        this.countedBytes = countedBytes;
     }
 
     public Transfer newTransfer() {
@@ -74,10 +75,11 @@ public final class TransferQueue {
             }
             weightBytes = lengthBytes < 0 ? WEIGHT_BYTES_MAX : Math.min(lengthBytes, WEIGHT_BYTES_MAX);
             sinceNanos = now();
-            if (queued.isEmpty() && countedBytes < limitBytes) {
+            if (queued.isEmpty() && countedBytes.fits(1)) {
                 count(this);
                 turn.complete(true);
             } else {
+                countedBytes.record(ThrottleLedger.Effect.QUEUED);
                 queued.add(this);
                 if (!isCheckScheduled) {
                     check();
@@ -97,7 +99,7 @@ public final class TransferQueue {
         /** Makes room for other transfers. May be called more than once, and without a start. */
         public void end() {
             if (counted.remove(this)) {
-                countedBytes -= weightBytes;
+                countedBytes.add(-weightBytes);
                 startQueued();
             }
         }
@@ -113,11 +115,11 @@ public final class TransferQueue {
         transfer.sinceNanos = now();
         transfer.waitSinceNanos = transfer.sinceNanos;
         counted.add(transfer);
-        countedBytes += transfer.weightBytes;
+        countedBytes.add(transfer.weightBytes);
     }
 
     private void startQueued() {
-        while (!queued.isEmpty() && countedBytes < limitBytes) {
+        while (!queued.isEmpty() && countedBytes.fits(1)) {
             Transfer next = queued.remove();
             count(next);
             reactor.execute(() -> next.turn.complete(true));
@@ -131,6 +133,7 @@ public final class TransferQueue {
         stopped.forEach(Transfer::end);
         while (!queued.isEmpty() && hasPassed(QUEUED_MAX, queued.element().sinceNanos)) {
             Transfer late = queued.remove();
+            countedBytes.record(ThrottleLedger.Effect.REFUSED);
             reactor.execute(() -> late.turn.completeExceptionally(
                     S3Error.SLOW_DOWN.exception("Too many of your uploads and downloads are in progress.")));
         }

@@ -1,6 +1,7 @@
 package io.spirula.rgw.repair;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.BucketIndexFormat;
 import io.spirula.rgw.gateway.Bucket;
@@ -18,7 +19,6 @@ import io.spirula.rgw.store.StoreRepair.DamagedRange;
 import io.spirula.rgw.store.StoreRepair.RangeRebuild;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

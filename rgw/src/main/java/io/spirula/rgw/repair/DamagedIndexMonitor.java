@@ -1,11 +1,11 @@
 package io.spirula.rgw.repair;
 
 import io.spirula.common.env.Reactor;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

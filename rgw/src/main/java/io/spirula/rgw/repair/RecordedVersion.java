@@ -1,5 +1,6 @@
 package io.spirula.rgw.repair;
 
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.gateway.BlobRef;
@@ -8,7 +9,6 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

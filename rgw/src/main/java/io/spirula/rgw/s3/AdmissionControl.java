@@ -3,38 +3,38 @@ package io.spirula.rgw.s3;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.store.LruMap;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.tenant.SharedBudget;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Caller;
+import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.RequestBodyBudget;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.notification.NotificationRule;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.policy.PolicyDocument;
-import io.spirula.rgw.ratelimit.FairScheduler;
-import io.spirula.rgw.ratelimit.RequestMemoryBudget;
 import io.spirula.rgw.ratelimit.TransferQueue;
+import io.spirula.rgw.ratelimit.UserLane;
 import io.spirula.rgw.s3.bucket.DeleteObjects;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits a request once its user's memory budget covers it and the {@link FairScheduler} schedules that user. All
- * members of an IAM account count as one user, and so do all anonymous requests from one address. Object data has a
- * separate budget, and waits in the user's {@link TransferQueue}.
+ * Admits a request once its user's memory budget covers it and the user's {@link UserLane} runs it. All members of an
+ * IAM account count as one user, and so do all anonymous requests from one address. Object data has a separate budget,
+ * and waits in the user's {@link TransferQueue}.
  */
 final class AdmissionControl {
     /** The maximum time that a request waits for memory. Shorter than the response timeout of the AWS SDKs. */
@@ -59,13 +59,13 @@ final class AdmissionControl {
     private static final int BYTES_PER_PART = 512;
     private static final int SMALLEST_PART_BYTES = 5 << 20;
 
-    /** The scheduler queue and the memory accounts of one user. */
+    /** The lane and the memory accounts of one user. */
     record UserQueueAndBudgets(
-            FairScheduler.UserQueue lane,
-            RequestMemoryBudget.UserMemoryAccount running,
-            RequestMemoryBudget.UserMemoryAccount waiting,
-            RequestMemoryBudget.UserMemoryAccount spare,
-            RequestBodyBudget documents,
+            UserLane lane,
+            SharedBudget.Account running,
+            SharedBudget.Account waiting,
+            SharedBudget.Account spare,
+            SharedBudget.Account documents,
             TransferQueue uploads,
             TransferQueue downloads) {}
 
@@ -75,19 +75,19 @@ final class AdmissionControl {
      * @param spare a reserve for plain object requests, used when listings and XML documents have exhausted
      *     {@code running}
      */
-    private record MemoryBudgets(RequestMemoryBudget running, RequestMemoryBudget waiting, RequestMemoryBudget spare) {
-        MemoryBudgets(Reactor reactor, long runningBytes, long spareBytes) {
+    private record MemoryBudgets(SharedBudget running, SharedBudget waiting, SharedBudget spare) {
+        MemoryBudgets(ThrottleLedger ledger, long runningBytes, long spareBytes) {
             this(
-                    new RequestMemoryBudget(reactor, runningBytes),
-                    new RequestMemoryBudget(reactor, runningBytes / 2),
-                    new RequestMemoryBudget(reactor, spareBytes));
+                    new SharedBudget("request memory", runningBytes, SharedBudget.Rule.PROPORTIONAL, ledger),
+                    new SharedBudget("request memory", runningBytes / 2, SharedBudget.Rule.PROPORTIONAL, ledger),
+                    new SharedBudget("request memory", spareBytes, SharedBudget.Rule.PROPORTIONAL, ledger));
         }
     }
 
     /** An admitted request, with its user's share, its memory reservation, and its place among the transfers. */
     record AdmittedRequest(
             UserQueueAndBudgets share,
-            RequestMemoryBudget.RequestMemoryReservation lease,
+            SharedBudget.Reservation lease,
             TransferQueue.Transfer transfer,
             boolean isDownload) {
         /** Returns a view of the request's body whose pieces arrive in the user's time slices. */
@@ -111,7 +111,7 @@ final class AdmissionControl {
         }
 
         private void release() {
-            lease.resize(0);
+            lease.release();
             transfer.end();
         }
 
@@ -158,28 +158,40 @@ final class AdmissionControl {
 
         private void grow(long bytes) {
             if (bytes > SHORT_ANSWER_BYTES) {
-                lease.grow(bytes);
+                boolean isOnlyRequest = lease.account().used() == lease.amount();
+                // Waiting requests fill the account to its limit, so those that run may exceed it a little.
+                long overdraft = lease.account().budget().limit() / 4;
+                if (!isOnlyRequest && !lease.account().admits(bytes - overdraft)) {
+                    throw tooManyRequests();
+                }
+                lease.resize(lease.amount() + bytes);
             }
         }
     }
 
     private final Reactor reactor;
-    private final long heapBytes;
-    private final long downloadsBytes;
-    private final FairScheduler scheduler;
+    private final Function<String, UserLane> lanes;
+    private final SharedBudget uploads;
+    private final SharedBudget downloads;
+    private final SharedBudget documents;
+    private final SharedBudget.Account anonymousDocuments;
     private final MemoryBudgets ofUsers;
     /** The budgets of anonymous requests. Separate, because one client can use any number of addresses. */
     private final MemoryBudgets ofAnonymous;
 
     private final Map<String, UserQueueAndBudgets> shares = new LruMap<>(MAX_USERS);
 
-    AdmissionControl(Reactor reactor, @Nullable LongSupplier cpuNanos, long heapBytes, boolean hasLocalStore) {
+    AdmissionControl(Reactor reactor, ThrottleLedger ledger, long heapBytes, boolean hasLocalStore) {
         this.reactor = reactor;
-        this.heapBytes = heapBytes;
-        downloadsBytes = Math.min(heapBytes / HEAP_PER_TRANSFERS, hasLocalStore ? LOCAL_DOWNLOADS_BYTES : heapBytes);
-        scheduler = new FairScheduler(reactor, cpuNanos);
-        ofUsers = new MemoryBudgets(reactor, heapBytes / 4, 0);
-        ofAnonymous = new MemoryBudgets(reactor, heapBytes / 8, heapBytes / 64);
+        long downloadsBytes =
+                Math.min(heapBytes / HEAP_PER_TRANSFERS, hasLocalStore ? LOCAL_DOWNLOADS_BYTES : heapBytes);
+        lanes = UserLane.factory(reactor, ledger);
+        uploads = new SharedBudget("uploads", heapBytes / HEAP_PER_TRANSFERS, SharedBudget.Rule.SEPARATE, ledger);
+        downloads = new SharedBudget("downloads", downloadsBytes, SharedBudget.Rule.SEPARATE, ledger);
+        documents = BufferedBody.newBudget(heapBytes, ledger);
+        anonymousDocuments = documents.newAccount("anonymous");
+        ofUsers = new MemoryBudgets(ledger, heapBytes / 4, 0);
+        ofAnonymous = new MemoryBudgets(ledger, heapBytes / 8, heapBytes / 64);
     }
 
     /**
@@ -198,13 +210,13 @@ final class AdmissionControl {
         UserQueueAndBudgets share = shares.computeIfAbsent(
                 user,
                 x -> new UserQueueAndBudgets(
-                        scheduler.newLane(),
-                        pool.running.newAccount(),
-                        pool.waiting.newAccount(),
-                        pool.spare.newAccount(),
-                        new RequestBodyBudget(heapBytes),
-                        new TransferQueue(reactor, heapBytes / HEAP_PER_TRANSFERS),
-                        new TransferQueue(reactor, downloadsBytes)));
+                        lanes.apply(user),
+                        pool.running.newAccount(user),
+                        pool.waiting.newAccount(user),
+                        pool.spare.newAccount(user),
+                        sender.user() == null ? anonymousDocuments : documents.newAccount(user),
+                        new TransferQueue(reactor, uploads.newAccount(user)),
+                        new TransferQueue(reactor, downloads.newAccount(user))));
         if (sender.user() != null || !target.isService()) { // A proxy's health checks are not contention.
             share.lane.compete();
         }
@@ -216,7 +228,7 @@ final class AdmissionControl {
     /** Runs a request whose memory is reserved. An upload first waits for its turn among the user's uploads. */
     private CompletableFuture<Response> runReserved(
             UserQueueAndBudgets share,
-            RequestMemoryBudget.RequestMemoryReservation lease,
+            SharedBudget.Reservation lease,
             AuthenticatedRequest sender,
             boolean isDocument,
             Function<AdmittedRequest, CompletableFuture<Response>> work) {
@@ -260,17 +272,27 @@ final class AdmissionControl {
         return Character.BYTES * chars;
     }
 
-    private static CompletableFuture<RequestMemoryBudget.RequestMemoryReservation> reserve(
+    private CompletableFuture<SharedBudget.Reservation> reserve(
             UserQueueAndBudgets share, long headBytes, long workBytes) {
         long bytes = REQUEST_BYTES + headBytes + workBytes;
         if (share.running.fits(bytes)) {
-            return CompletableFuture.completedFuture(share.running.take(bytes));
+            return CompletableFuture.completedFuture(share.running.reserve(bytes));
         }
         if (workBytes == 0 && share.spare.fits(bytes)) {
-            return CompletableFuture.completedFuture(share.spare.take(bytes));
+            return CompletableFuture.completedFuture(share.spare.reserve(bytes));
         }
-        RequestMemoryBudget.RequestMemoryReservation head = share.waiting.take(headBytes);
-        return share.running.await(bytes, MAX_WAIT).whenComplete((x, error) -> head.resize(0));
+        if (!share.waiting.admits(headBytes)) {
+            throw tooManyRequests();
+        }
+        SharedBudget.Reservation head = share.waiting.reserve(headBytes);
+        return share.running.await(bytes, reactor, MAX_WAIT).thenApply(granted -> {
+            head.release();
+            return granted.orElseThrow(AdmissionControl::tooManyRequests);
+        });
+    }
+
+    private static S3Exception tooManyRequests() {
+        return S3Error.SLOW_DOWN.exception("Too many of your requests are in progress.");
     }
 
     /** Delays a SlowDown error by one second while users compete, because a client may retry immediately. */

@@ -2,14 +2,13 @@ package io.spirula.rgw.s3;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.auth.AuthType;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.CallerResolver;
-import io.spirula.rgw.message.RequestBodyBudget;
-import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
@@ -23,17 +22,12 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The stages that admit a request and build its {@link RequestContext}: the caller, the route and the bucket.
- *
- * @param anonymousDocuments the memory for the XML documents of all anonymous requests
- */
+/** The stages that admit a request and build its {@link RequestContext}: the caller, the route and the bucket. */
 record ContextStages(
         GatewayStorageLayer gateway,
         Reactor reactor,
         RequestTargetParser targetParser,
         AdmissionControl admission,
-        RequestBodyBudget anonymousDocuments,
         CallerResolver callers,
         Authorizer access,
         Routes routes) {
@@ -133,15 +127,12 @@ record ContextStages(
         AuthenticatedRequest sender = exchange.sender();
         AdmissionControl.AdmittedRequest ticket = exchange.ticket();
         ticket.count(exchange.caller());
-        RequestBodyBudget memory = sender.type() == AuthType.ANONYMOUS
-                ? anonymousDocuments
-                : ticket.share().documents();
         return new RequestContext(
                 gateway,
                 new RequestAuthorization(access, callers, exchange.signerRevision, exchange.meter.audit()),
                 sender.withBody(ticket.receive(sender.request().body())),
                 exchange.caller(),
-                memory.share(),
+                new BufferedBody(ticket.share().documents()),
                 new ResponseKeepAlive(reactor),
                 EvaluationBudget.ofRequest(),
                 ticket.share().lane(),

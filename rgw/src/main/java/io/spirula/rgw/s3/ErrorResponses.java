@@ -2,15 +2,15 @@ package io.spirula.rgw.s3;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.json.JsonFormatter;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.admin.rest.AdminApi;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.xml.ErrorDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3;
 
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,11 +1,11 @@
 package io.spirula.rgw.s3;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.common.metrics.Counter;
 import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfCounters.Description;
-import io.spirula.rgw.message.Response;
-import io.spirula.rgw.stream.ByteSource;
+import io.spirula.common.stream.ByteSource;
 import java.util.function.LongSupplier;
 
 /** The performance counters of a gateway's requests. Names and descriptions are those of rgw/rgw_perf_counters.cc. */

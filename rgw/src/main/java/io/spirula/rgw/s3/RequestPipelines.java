@@ -1,8 +1,8 @@
 package io.spirula.rgw.s3;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.admin.rest.AdminApi;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.GatewayApi;
 import java.util.List;
 import java.util.Set;

@@ -1,23 +1,23 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.env.Futures;
-import io.spirula.common.types.IpNetwork;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.tenant.AddressTenants;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.AuditTrail;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.ratelimit.RateLimiter;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.usage.UsageCounts;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -83,24 +83,10 @@ final class RequestUsageMeter {
     String identify(@Nullable User user) {
         signer = user == null ? null : user.id();
         String name = user == null
-                ? "anonymous " + network(request.peer())
+                ? AddressTenants.anonymous(request.peer())
                 : Objects.requireNonNullElse(user.account(), user.id());
         request.headers().set(Request.SENDER, name);
         return name;
-    }
-
-    /** Returns an IPv4 address, or the first 64 bits of an IPv6 address, because a host can choose the others. */
-    static String network(String address) {
-        if (address.indexOf(':') < 0) {
-            return address;
-        }
-        IpNetwork parsed =
-                IpNetwork.parse(address.split("%", 2)[0].replace("[", "").replace("]", "") + "/0");
-        if (parsed == null) {
-            return address; // A proxy has sent another form.
-        }
-        byte[] bytes = parsed.base().getAddress();
-        return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, Long.BYTES));
     }
 
     /** Charges a request to the rate limits of its user and bucket. Fails with SlowDown if either limit is exceeded. */
@@ -133,6 +119,8 @@ final class RequestUsageMeter {
         Duration delay = uses.isEmpty() ? Duration.ZERO : limiter.start(uses);
         if (!delay.isZero()) {
             uses.clear(); // A refused request does not count.
+            gateway.tenants()
+                    .record(request.headers().get(Request.SENDER, ""), "rate limit", ThrottleLedger.Effect.REFUSED);
             throw S3Error.SLOW_DOWN
                     .exception()
                     .withHeader(

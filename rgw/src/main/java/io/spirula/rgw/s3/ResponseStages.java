@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.env.Futures;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.s3.cors.Cors;

@@ -7,11 +7,11 @@ import static io.spirula.rgw.policy.Action.BYPASS_GOVERNANCE_RETENTION;
 import static io.spirula.rgw.policy.Action.LIST_MULTIPART_UPLOAD_PARTS;
 import static io.spirula.rgw.policy.Action.PUBLISH;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.iam.action.WebIdentityAction;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.BucketXmlConfiguration;

@@ -1,7 +1,9 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.env.Reactor;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.metrics.PerfCounters;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.rest.AdminApi;
 import io.spirula.rgw.auth.Authenticator;
@@ -10,8 +12,6 @@ import io.spirula.rgw.iam.CallerResolver;
 import io.spirula.rgw.iam.IssuerCache;
 import io.spirula.rgw.iam.action.WebIdentityAction;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.RequestBodyBudget;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.ratelimit.RateLimiter;
@@ -19,11 +19,9 @@ import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.logging.AccessLog;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.s3.object.HttpTime;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +49,7 @@ public final class S3Service {
     private final RandomGenerator requestIds;
 
     /**
-     * Creates the S3 request handler without fair scheduling between users.
+     * Creates the S3 request handler.
      *
      * @param reactor the reactor on which the gateway's store completes its futures
      */
@@ -65,21 +63,6 @@ public final class S3Service {
     }
 
     /**
-     * Creates the S3 request handler, optionally with fair scheduling of the reactor thread between users.
-     *
-     * @param cpuNanos the CPU time of the reactor thread, for fair scheduling of users; null disables fair scheduling
-     */
-    public S3Service(
-            GatewayStorageLayer gateway,
-            Reactor reactor,
-            Authenticator authenticator,
-            RequestTargetParser targetParser,
-            S3ServiceOptions options,
-            @Nullable LongSupplier cpuNanos) {
-        this(gateway, reactor, authenticator, targetParser, options, cpuNanos, null);
-    }
-
-    /**
      * @param main the handler on the main reactor, whose rate limits, counters and policies this one shares; null for
      *     itself
      */
@@ -89,11 +72,9 @@ public final class S3Service {
             Authenticator authenticator,
             RequestTargetParser targetParser,
             S3ServiceOptions options,
-            @Nullable LongSupplier cpuNanos,
             @Nullable S3Service main) {
         AdmissionControl admission =
-                new AdmissionControl(reactor, cpuNanos, gateway.heapBytes(), gateway.hasLocalStore());
-        RequestBodyBudget anonymousDocuments = new RequestBodyBudget(gateway.heapBytes());
+                new AdmissionControl(reactor, gateway.tenants(), gateway.heapBytes(), gateway.hasLocalStore());
         this.issuers = main == null ? new IssuerCache(options.webIdentity(), gateway.clock()) : main.issuers;
         WebIdentityAction webIdentity = new WebIdentityAction(issuers, reactor, options.userDefaults()::newUser);
         Routes routes = new Routes(reactor, options.apis(), webIdentity, gateway.heapBytes());
@@ -114,17 +95,15 @@ public final class S3Service {
         this.errors = new ErrorResponses(targetParser, admin);
         this.pipelines = new RequestPipelines(
                 new AuthenticationStages(gateway, authenticator, targetParser, cors, options),
-                new ContextStages(
-                        gateway, reactor, targetParser, admission, anonymousDocuments, callers, access, routes),
+                new ContextStages(gateway, reactor, targetParser, admission, callers, access, routes),
                 new ResponseStages(cors, log, errors),
                 new OperationStages(gateway, targetParser),
                 admin);
     }
 
     /** Returns the handler for a further reactor of this gateway. Rate limits and counters apply to both together. */
-    public S3Service onReactor(
-            GatewayStorageLayer layer, Reactor other, Authenticator itsAuthenticator, LongSupplier cpuNanos) {
-        return new S3Service(layer, other, itsAuthenticator, targetParser, options, cpuNanos, this);
+    public S3Service onReactor(GatewayStorageLayer layer, Reactor other, Authenticator itsAuthenticator) {
+        return new S3Service(layer, other, itsAuthenticator, targetParser, options, this);
     }
 
     /** Returns the performance counters of the requests. */

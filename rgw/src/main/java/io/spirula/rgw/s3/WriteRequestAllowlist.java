@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3;
 
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;

@@ -2,7 +2,7 @@ package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.stream.ByteSource;
+import io.spirula.common.stream.ByteSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -2,9 +2,9 @@ package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.store.StoreRepair.DamageKind;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,9 @@ package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.FutureFailures;
-import io.spirula.rgw.stream.ReactorLink;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.common.stream.ReactorLink;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.common.stream.AsyncLoop;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

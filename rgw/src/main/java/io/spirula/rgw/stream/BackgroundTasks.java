@@ -5,6 +5,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.env.LastingFailures;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.store.LruMap;
+import io.spirula.common.stream.FutureFailures;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

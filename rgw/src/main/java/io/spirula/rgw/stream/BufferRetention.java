@@ -2,6 +2,7 @@ package io.spirula.rgw.stream;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.stream.FutureFailures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -8,7 +8,10 @@ import java.util.function.Supplier;
  */
 public interface UserThrottle {
     /** A throttle that never delays a call. */
-    UserThrottle NONE = new UserThrottle() {};
+    UserThrottle NONE = () -> "(background)";
+
+    /** Returns the name of the user as a tenant. */
+    String user();
 
     /** Returns whether other users compete, so that work should be done in short steps. */
     default boolean isContended() {

@@ -1,6 +1,3 @@
-/**
- * Streams of bytes that are pulled, loops over futures, and background tasks. Bodies of requests and objects pass the
- * gateway as these streams, so that it holds a few pieces of them and never a whole object.
- */
+/** The places where the gateway's asynchronous work runs: background tasks, worker threads and a user's share. */
 @org.jspecify.annotations.NullMarked
 package io.spirula.rgw.stream;

@@ -2,13 +2,13 @@ package io.spirula.rgw.sync;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.spirula.rgw.sync;
 
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.replica.ReplicatedVersionState;
@@ -8,7 +9,6 @@ import io.spirula.rgw.scrub.StoredDataReader.Outcome;
 import io.spirula.rgw.scrub.StoredDataReader.Range;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;

@@ -4,13 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicationTargets;
 import io.spirula.rgw.replica.SyncLogEntry;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;

@@ -1,13 +1,13 @@
 package io.spirula.rgw.sync;
 
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.zone.SyncBacklog;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,11 +2,11 @@ package io.spirula.rgw.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

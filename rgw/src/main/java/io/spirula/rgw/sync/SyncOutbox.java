@@ -3,13 +3,13 @@ package io.spirula.rgw.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.ScanPosition;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.spirula.rgw.sync;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;

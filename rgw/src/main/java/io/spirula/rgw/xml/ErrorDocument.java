@@ -1,10 +1,10 @@
 package io.spirula.rgw.xml;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.stream.ByteSource;
 
 /** Makes the responses that report errors of S3. */
 public final class ErrorDocument {

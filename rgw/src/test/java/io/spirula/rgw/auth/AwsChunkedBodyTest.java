@@ -3,8 +3,8 @@ package io.spirula.rgw.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.stream.ByteSource;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,9 @@ package io.spirula.rgw.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.stream.ByteSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

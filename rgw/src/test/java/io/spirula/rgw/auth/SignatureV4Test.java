@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.stream.ByteSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

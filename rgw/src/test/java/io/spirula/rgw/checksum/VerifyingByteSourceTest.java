@@ -3,7 +3,7 @@ package io.spirula.rgw.checksum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.stream.ByteSource;
+import io.spirula.common.stream.ByteSource;
 import org.junit.jupiter.api.Test;
 
 class VerifyingByteSourceTest {

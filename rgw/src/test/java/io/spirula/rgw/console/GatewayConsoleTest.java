@@ -4,14 +4,14 @@ import static io.spirula.rgw.console.ConsoleClient.encode;
 import static io.spirula.rgw.console.ConsoleClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.json.Jackson;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.http.TestCertificate;
 import io.spirula.rgw.http.TlsCertificate;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.RecordedLog;
 import java.io.File;
 import java.io.IOException;

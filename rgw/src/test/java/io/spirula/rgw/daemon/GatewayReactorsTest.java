@@ -6,20 +6,21 @@ import com.sun.management.ThreadMXBean;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.HttpServer;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.http.HttpFrontend;
-import io.spirula.rgw.message.Response;
+import io.spirula.rgw.http.TestFrontend;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.file.FileStore;
-import io.spirula.rgw.stream.ByteAccumulator;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -222,11 +223,11 @@ class GatewayReactorsTest {
     @Test
     void theChangesOfAllReactorsCauseEventsAtOnce() throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
-        try (HttpFrontend hook = HttpFrontend.listen(
+        try (HttpServer hook = TestFrontend.listen(
                 reactors.getFirst(),
                 ANY_PORT,
                 null,
-                HttpFrontend.Limits.DEFAULT,
+                HttpServer.Limits.DEFAULT,
                 request -> ByteAccumulator.all(request.body(), _ -> {})
                         .thenApply(Bytes::utf8)
                         .thenAccept(events::add)

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.HttpServer;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.rgw.http.HttpFrontend;
+import io.spirula.rgw.http.TestFrontend;
 import io.spirula.rgw.http.WebhookSender;
 import io.spirula.rgw.kafka.KafkaSender;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
 import java.io.IOException;
@@ -101,11 +102,11 @@ class NotificationSenderTest {
     })
     void aFailureNamesItsReasonAndNoSecret(String option, String url, String reason) throws IOException {
         try (NettyReactor reactor = NettyReactor.start("test");
-                HttpFrontend server = HttpFrontend.listen(
+                HttpServer server = TestFrontend.listen(
                         reactor,
                         new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
                         null,
-                        HttpFrontend.Limits.DEFAULT,
+                        HttpServer.Limits.DEFAULT,
                         request -> CompletableFuture.completedFuture(Response.of(
                                 request.headers().get("authorization", "").equals("Basic dTpNQVJLRVI=")
                                         ? 500

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.ByteSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

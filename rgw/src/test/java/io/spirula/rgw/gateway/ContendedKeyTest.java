@@ -3,7 +3,7 @@ package io.spirula.rgw.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.StoreException;

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.s3.S3Fixture;
-import io.spirula.rgw.stream.ByteAccumulator;
-import io.spirula.rgw.stream.ByteSource;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

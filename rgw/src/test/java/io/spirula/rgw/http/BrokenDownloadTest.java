@@ -1,16 +1,14 @@
 package io.spirula.rgw.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.timeout.IdleStateHandler;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.HttpConnection;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.RecordedLog;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -22,11 +20,8 @@ class BrokenDownloadTest {
             ByteSource lost = () -> CompletableFuture.failedFuture(new StoreException("a piece is lost"));
             HttpHandler handler = _ -> CompletableFuture.completedFuture(
                     new Response(200, Response.of(200).headers(), lost, 10));
-            IdleStateHandler idle = new IdleStateHandler(0, 0, 65);
-            EmbeddedChannel channel = new EmbeddedChannel(idle, new HttpConnection(handler, idle, false));
-            channel.writeInbound(
-                    new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/bucket/key?Signature=secret"),
-                    LastHttpContent.EMPTY_LAST_CONTENT);
+            EmbeddedChannel channel = TestFrontend.connect(handler);
+            channel.writeInbound(Unpooled.copiedBuffer("GET /bucket/key?Signature=secret HTTP/1.1\r\n\r\n", UTF_8));
             channel.runPendingTasks();
             assertThat(channel.isOpen()).isFalse();
             assertThat(log.messages()).contains("GET /bucket/key broke off: a piece is lost");

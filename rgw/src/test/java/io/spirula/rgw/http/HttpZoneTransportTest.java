@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.HttpServer;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.sync.ZoneTransport.Reply;
 import java.io.IOException;
@@ -156,11 +157,11 @@ class HttpZoneTransportTest {
         byte[] data = new byte[3_000_001];
         new Random(1).nextBytes(data);
         try (HttpZoneTransport strict = new HttpZoneTransport(reactor, true);
-                HttpFrontend gateway = HttpFrontend.listen(
+                HttpServer gateway = TestFrontend.listen(
                         reactor,
                         new InetSocketAddress(LOOPBACK, 0),
                         TestCertificate.create(directory, "EC").forServer(),
-                        HttpFrontend.Limits.DEFAULT,
+                        HttpServer.Limits.DEFAULT,
                         HttpZoneTransportTest::echo)) {
             String endpoint = "https://127.0.0.1:" + gateway.port();
 
@@ -201,11 +202,11 @@ class HttpZoneTransportTest {
     @ValueSource(booleans = {false, true})
     @Tag(Tier.CI)
     void theRefusalOfALargeCallArrives(boolean tls, @TempDir Path directory) throws Exception {
-        try (HttpFrontend gateway = HttpFrontend.listen(
+        try (HttpServer gateway = TestFrontend.listen(
                 reactor,
                 new InetSocketAddress(LOOPBACK, 0),
                 tls ? TestCertificate.create(directory, "EC").forServer() : null,
-                HttpFrontend.Limits.DEFAULT,
+                HttpServer.Limits.DEFAULT,
                 _ -> CompletableFuture.completedFuture(Response.of(412)))) {
             // The certificate is not for this host name, which a client that does not verify accepts.
             String endpoint = (tls ? "https" : "http") + "://localhost:" + gateway.port();

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.OpenSslContext;
+import io.spirula.common.http.HttpServer;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.it.support.Tier;
-import io.spirula.rgw.message.Response;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -37,11 +38,11 @@ class TlsCertificateTest {
         assertThat(certificate.context() instanceof OpenSslContext).isEqualTo(isNative && OS.LINUX.isCurrentOs());
 
         try (NettyReactor reactor = NettyReactor.start("test");
-                HttpFrontend server = HttpFrontend.listen(
+                HttpServer server = TestFrontend.listen(
                         reactor,
                         new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
                         certificate,
-                        HttpFrontend.Limits.DEFAULT,
+                        HttpServer.Limits.DEFAULT,
                         _ -> CompletableFuture.completedFuture(Response.of(202)))) {
             HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port()))
                     .timeout(Duration.ofMinutes(2))

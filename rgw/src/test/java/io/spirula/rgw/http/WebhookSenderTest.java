@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.HttpServer;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,9 +37,9 @@ class WebhookSenderTest {
         reactor.close();
     }
 
-    private HttpFrontend listen(@Nullable TlsCertificate certificate) throws IOException {
+    private HttpServer listen(@Nullable TlsCertificate certificate) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
-        return HttpFrontend.listen(reactor, address, certificate, HttpFrontend.Limits.DEFAULT, this::serve);
+        return TestFrontend.listen(reactor, address, certificate, HttpServer.Limits.DEFAULT, this::serve);
     }
 
     private CompletableFuture<Response> serve(Request request) {
@@ -59,7 +60,7 @@ class WebhookSenderTest {
     @Test
     void aDocumentIsPostedOrFailsWithinItsTime() throws Exception {
         String url;
-        try (HttpFrontend server = listen(null)) {
+        try (HttpServer server = listen(null)) {
             String host = "localhost:" + server.port();
             url = "http://" + host;
             assertThat(post(client, url + "/p?q=1", true)).isEqualTo(202);
@@ -72,7 +73,7 @@ class WebhookSenderTest {
 
     @Test
     void aRedirectIsNotFollowed() throws Exception {
-        try (HttpFrontend server = listen(null)) {
+        try (HttpServer server = listen(null)) {
             assertThat(post(client, "http://127.0.0.1:" + server.port() + "/moved", true))
                     .isEqualTo(307);
             assertThat(received).hasSize(1);
@@ -83,7 +84,7 @@ class WebhookSenderTest {
     void aCertificateMustBeTrustedAndNameTheHostUnlessTheTopicSaysOtherwise(@TempDir Path directory) throws Exception {
         TestCertificate certificate = TestCertificate.create(directory, "EC");
         SSLContext usual = SSLContext.getDefault();
-        try (HttpFrontend server = listen(certificate.forServer())) {
+        try (HttpServer server = listen(certificate.forServer())) {
             String named = "https://127.0.0.1:" + server.port();
             String unnamed = "https://localhost:" + server.port();
             assertThatThrownBy(() -> post(client, named, true)).hasMessageContaining("PKIX");

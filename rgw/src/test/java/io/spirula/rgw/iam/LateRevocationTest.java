@@ -3,11 +3,11 @@ package io.spirula.rgw.iam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
-import io.spirula.rgw.stream.ByteSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,19 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.CallerResolver;
-import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.RequestBodyBudget;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.EvaluationBudget;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.object.PutObject;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +44,8 @@ class RequestAuthorizationTest {
                 sender,
                 callers.find(sender, callers.user("alice").join(), UserThrottle.NONE)
                         .join(),
-                new RequestBodyBudget(1 << 20).share(),
+                new BufferedBody(BufferedBody.newBudget(1 << 20, new ThrottleLedger(NettyReactor.SYSTEM_CLOCK))
+                        .newAccount("")),
                 new ResponseKeepAlive(s3.reactor),
                 EvaluationBudget.ofRequest(),
                 UserThrottle.NONE,

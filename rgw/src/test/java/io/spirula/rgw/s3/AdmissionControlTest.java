@@ -3,17 +3,19 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.common.tenant.AddressTenants;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.store.VirtualReactor;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +26,8 @@ import org.junit.jupiter.api.Test;
 
 class AdmissionControlTest {
     private final VirtualReactor reactor = new VirtualReactor();
-    private long cpuNanos;
-    private final AdmissionControl admission = new AdmissionControl(reactor, () -> cpuNanos, 512 << 20, false);
+    private final AdmissionControl admission =
+            new AdmissionControl(reactor, new ThrottleLedger(reactor.clock()), 512 << 20, false);
 
     private CompletableFuture<Response> send(
             String user, Function<AdmissionControl.AdmittedRequest, CompletableFuture<Response>> work) {
@@ -36,7 +38,7 @@ class AdmissionControlTest {
 
     private CompletableFuture<Response> send(String user, int cpuMs, long answerBytes) {
         return send(user, ticket -> {
-            cpuNanos += cpuMs * 1_000_000L;
+            reactor.spend(Duration.ofMillis(cpuMs));
             return CompletableFuture.completedFuture(
                     new Response(200, new Headers(), ByteSource.of(Bytes.EMPTY), answerBytes));
         });
@@ -179,10 +181,10 @@ class AdmissionControlTest {
 
     @Test
     void theAddressesOfAnIpv6NetworkAreOneSender() {
-        assertThat(RequestUsageMeter.network("2001:db8::1"))
-                .isEqualTo(RequestUsageMeter.network("2001:db8:0:0:1:2:3:4"))
-                .isNotEqualTo(RequestUsageMeter.network("2001:db8:0:1::1"));
-        assertThat(RequestUsageMeter.network("::ffff:192.0.2.1"))
-                .isNotEqualTo(RequestUsageMeter.network("::ffff:192.0.2.2"));
+        assertThat(AddressTenants.anonymous("2001:db8::1"))
+                .isEqualTo(AddressTenants.anonymous("2001:db8:0:0:1:2:3:4"))
+                .isNotEqualTo(AddressTenants.anonymous("2001:db8:0:1::1"));
+        assertThat(AddressTenants.anonymous("::ffff:192.0.2.1"))
+                .isNotEqualTo(AddressTenants.anonymous("::ffff:192.0.2.2"));
     }
 }

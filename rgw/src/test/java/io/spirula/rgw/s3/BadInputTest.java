@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.auth.FormUpload;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
-import io.spirula.rgw.stream.ByteSource;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.stream.ByteSource;
+import io.spirula.common.stream.ByteSource;
 import java.util.concurrent.CompletableFuture;
 
 /** A body that repeats one piece, and counts how often it was read. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
@@ -13,7 +14,6 @@ import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.gateway.Versioning;
-import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -22,6 +22,11 @@ class SectionScannerTest {
                     .join();
         }
         UserThrottle slicing = new UserThrottle() {
+@Override
+public String user() {
+return "anna";
+}
+
             @Override
             @SuppressWarnings("unchecked") // A scan asks only for pages.
             public <T> CompletableFuture<T> call(int bytes, Supplier<CompletableFuture<T>> call) {

@@ -10,6 +10,8 @@ import java.util.function.BooleanSupplier;
 
 /** A reactor whose time jumps to the next task. */
 public final class VirtualReactor implements Reactor {
+    private long spentNanos;
+
     private record Task(long at, long order, Runnable body) {}
 
     private final PriorityQueue<Task> tasks =
@@ -53,6 +55,11 @@ public final class VirtualReactor implements Reactor {
     public Clock clock() {
         return new Clock() {
             @Override
+            public long cpuNanos() {
+                return spentNanos;
+            }
+
+            @Override
             public Instant now() {
                 return Instant.EPOCH.plusNanos(now);
             }
@@ -67,5 +74,10 @@ public final class VirtualReactor implements Reactor {
     @Override
     public boolean isCurrent() {
         return true;
+    }
+
+    /** Adds to the CPU time of the running task. */
+    public void spend(Duration time) {
+        spentNanos += time.toNanos();
     }
 }

@@ -102,11 +102,9 @@ class AsyncStyleTest {
                         "BackgroundTasks",
                         // These complete a future that a caller waits for.
                         "ResponseKeepAlive",
-                        "AsyncLoop",
-                        "ReactorLink",
                         "RowUpdateQueues",
                         "ShardWriteBatcher",
-                        "FairScheduler",
+                        "UserLane",
                         // These release memory or a timer when a request's future has ended.
                         "AdmissionControl",
                         "DiskIoTimeouts",

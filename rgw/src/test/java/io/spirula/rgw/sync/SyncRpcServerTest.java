@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
-import io.spirula.rgw.stream.ByteAccumulator;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.ZoneConfigStore;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.spirula.tools.s3import;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -17,7 +18,6 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.bucket.CreateBucket;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,21 +2,26 @@ package io.spirula.tools.s3import;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.NamedDocumentStore;
 import io.spirula.rgw.iam.Caller;
-import io.spirula.rgw.message.Headers;
+import io.spirula.rgw.iam.CallerResolver;
+import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.DeclaredRights;
+import io.spirula.rgw.operation.RequestAuthorization;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.operation.ResponseKeepAlive;
+import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.EvaluationBudget;
 import io.spirula.rgw.s3.access.BucketPolicy;
@@ -30,7 +35,6 @@ import io.spirula.rgw.s3.lifecycle.BucketLifecycle;
 import io.spirula.rgw.s3.lock.ObjectLockConfiguration;
 import io.spirula.rgw.s3.tagging.BucketTagging;
 import io.spirula.rgw.s3.website.Website;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.xml.XmlElement;
 import java.nio.charset.StandardCharsets;
@@ -252,22 +256,28 @@ final class ConfigurationImport {
         return Hmac.hash(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns a PUT of a document. It needs no sender, because only the gateway's router checks access rights. */
+    /** Returns a PUT of a document. It has no sender, because the import has opened the store itself. */
     private RequestContext request(Bucket bucket, String document) {
         Bytes body = Bytes.of(document);
         Request put = new Request("PUT", "/" + bucket.name(), "", new Headers(), ByteSource.of(body), "", false);
-        return new RequestContext(
+        var authorization = new RequestAuthorization(new Authorizer(), new CallerResolver(context.gateway()), context.gateway().metadataRevision(), null);
+RequestContext call = new RequestContext(
                 context.gateway(),
-                new Authorizer(),
+authorization,
                 new AuthenticatedRequest(null, null, null, AuthType.ANONYMOUS, put, body.size(), new Headers()),
                 Caller.ANONYMOUS,
-                new RequestBodyBudget(context.gateway().heapBytes()).share(),
+                new BufferedBody(BufferedBody.newBudget(
+                                context.gateway().heapBytes(), context.gateway().tenants())
+                        .newAccount("(import)")),
                 new ResponseKeepAlive(context.reactor()),
                 EvaluationBudget.ofRequest(),
                 UserThrottle.NONE,
                 new RequestTarget(bucket.tenant(), bucket.name(), Bytes.EMPTY, null),
                 bucket,
-                null,
-                new ArrayList<>());
+                null, new ArrayList<>());
+Right right = new Right.ByLocalTool("bucket import");
+authorization.declare(DeclaredRights.of(right));
+call.require(right);
+return call;
     }
 }

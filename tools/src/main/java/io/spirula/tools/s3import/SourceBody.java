@@ -1,10 +1,10 @@
 package io.spirula.tools.s3import;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AbstractByteSource;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
-import io.spirula.rgw.stream.AbstractByteSource;
-import io.spirula.rgw.stream.ByteSource;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

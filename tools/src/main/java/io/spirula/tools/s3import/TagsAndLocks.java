@@ -8,8 +8,8 @@ import static io.spirula.rgw.gateway.ObjectAttributeNames.RETENTION_MODE;
 import static io.spirula.rgw.gateway.ObjectAttributeNames.TAGS;
 
 import io.spirula.common.aws.Hmac;
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.EventHoldDuration;
 import io.spirula.rgw.s3.tagging.TagSet;

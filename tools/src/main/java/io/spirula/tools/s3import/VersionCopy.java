@@ -1,6 +1,8 @@
 package io.spirula.tools.s3import;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksumType;
 import io.spirula.rgw.checksum.ObjectChecksum;
@@ -15,7 +17,6 @@ import io.spirula.rgw.gateway.NotificationEventCause;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.s3.encryption.BucketEncryption;
@@ -23,7 +24,6 @@ import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ObjectHeaders;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.StorageClasses;
-import io.spirula.rgw.stream.ByteSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;

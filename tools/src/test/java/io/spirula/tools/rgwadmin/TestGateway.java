@@ -8,22 +8,24 @@ import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.AwsRequestSigner;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.http.ConnectionAdmission;
+import io.spirula.common.http.HttpServer;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
-import io.spirula.rgw.http.ConnectionAdmission;
-import io.spirula.rgw.http.HttpFrontend;
+import io.spirula.rgw.http.S3HttpService;
 import io.spirula.rgw.iam.CredentialLookup;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.store.MemoryStore;
-import io.spirula.rgw.stream.ByteAccumulator;
-import io.spirula.rgw.stream.ByteSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -75,7 +77,7 @@ final class TestGateway implements Clock, AutoCloseable {
     private final MemoryStore store = new MemoryStore();
     private final AwsRequestSigner signer = new AwsRequestSigner(new AwsCredentials("A", "S"), "us-east-1", "s3");
     private final S3Service service;
-    private final HttpFrontend frontend;
+    private final HttpServer frontend;
 
     TestGateway() throws IOException {
         GatewayStorageLayer layer = GatewayStorageLayer.open(
@@ -87,11 +89,12 @@ final class TestGateway implements Clock, AutoCloseable {
                 new Authenticator(new CredentialLookup(layer), this),
                 new RequestTargetParser(List.of(), List.of()),
                 S3ServiceOptions.DEFAULT);
-        frontend = HttpFrontend.listen(
-                List.of(new HttpFrontend.ReactorHandler(reactor, this::serve)),
+        frontend = HttpServer.listen(
+                List.of(new HttpServer.ReactorService(reactor, new S3HttpService(this::serve))),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
-                new ConnectionAdmission(HttpFrontend.Limits.of(1 << 30, 10_000), reactor.clock()));
+                new ConnectionAdmission(
+                        HttpServer.Limits.of(1 << 30, 10_000), reactor.clock(), new ThrottleLedger(reactor.clock())));
         admin("user create --uid=anna --display-name=Anna --access-key=A --secret=S");
     }
 

@@ -234,6 +234,18 @@ public final class GlobalConf {
             .seeAlso("setuser", "setgroup")
             .effect(LOCAL)
             .about("apply setuser and setgroup only if they own this path");
+    public static final Setting<String> TENANT_THROTTLE_EXEMPT = ALL.text("tenant_throttle_exempt", "")
+            .services("mon", "mgr", "osd", "mds", "rgw")
+            .flags("runtime")
+            .seeAlso("tenant_throttle_factor")
+            .about("tenants that never pause, separated by commas: cephx keys, S3 users and accounts");
+    public static final Setting<Double> TENANT_THROTTLE_FACTOR = ALL.real("tenant_throttle_factor", 1)
+            .min("0")
+            .max("100")
+            .services("mon", "mgr", "osd", "mds", "rgw")
+            .flags("runtime")
+            .seeAlso("tenant_throttle_exempt")
+            .about("factor for the price of expensive requests, after which a tenant pauses; 0 for no pauses");
 
     private GlobalConf() {}
 }

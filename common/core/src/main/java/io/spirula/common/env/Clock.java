@@ -11,4 +11,12 @@ public interface Clock {
      * Returns the nanoseconds since an arbitrary origin, for the measurement of intervals. The value never decreases.
      */
     long nanoTime();
+
+    /**
+     * Returns the CPU time of the calling thread in nanoseconds since an arbitrary origin, to measure the cost of a
+     * task. A clock that does not know it returns {@link #nanoTime}.
+     */
+    default long cpuNanos() {
+        return nanoTime();
+    }
 }

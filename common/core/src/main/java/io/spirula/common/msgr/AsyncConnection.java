@@ -264,9 +264,9 @@ final class AsyncConnection implements Connection {
         if (memory == null) {
             return () -> {};
         }
-        EntityThrottle share = memory.key;
-        share.kept(bytes);
-        return () -> share.kept(-bytes);
+        MessengerTenant share = memory.key;
+        share.keptBytes.add(bytes);
+        return () -> share.keptBytes.add(-bytes);
     }
 
     @Override

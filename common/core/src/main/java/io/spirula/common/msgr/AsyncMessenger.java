@@ -6,6 +6,7 @@ import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -48,8 +49,7 @@ public final class AsyncMessenger implements Messenger {
     private final Set<ProtocolV2> links = new LinkedHashSet<>();
     private final ArrayDeque<ProtocolV2> unflushed = new ArrayDeque<>();
     private final Runnable flushAll = this::flushAll;
-    private final HandshakeLimiter handshakes = new HandshakeLimiter();
-    private final EntityThrottleRegistry shares;
+    private MessengerTenants shares;
     private final LogRateLimiter logLimit;
     private boolean flushScheduled;
     /**
@@ -93,7 +93,7 @@ public final class AsyncMessenger implements Messenger {
         this.random = random;
         this.decoder = decoder;
         nonce = random.nextInt();
-        shares = new EntityThrottleRegistry(reactor, options);
+        shares = new MessengerTenants(reactor, options, new ThrottleLedger(reactor.clock()));
         logLimit = new LogRateLimiter(reactor.clock(), HOST_LOG_LINES_MAX);
     }
 
@@ -137,6 +137,11 @@ public final class AsyncMessenger implements Messenger {
     @Override
     public EntityId self() {
         return self;
+    }
+
+    @Override
+    public void reportTo(ThrottleLedger ledger) {
+        shares = new MessengerTenants(reactor, options, ledger);
     }
 
     @Override
@@ -245,7 +250,7 @@ public final class AsyncMessenger implements Messenger {
 
     void forget(ProtocolV2 link) {
         links.remove(link);
-        handshakes.remove(link);
+        shares.handshakes.release(link);
     }
 
     /** Returns the address that identifies a peer: its msgr2 address, or a client's only one. */
@@ -343,12 +348,8 @@ public final class AsyncMessenger implements Messenger {
 
     // ---- limits
 
-    EntityThrottleRegistry shares() {
+    MessengerTenants shares() {
         return shares;
-    }
-
-    HandshakeLimiter handshakes() {
-        return handshakes;
     }
 
     /** Logs a line that a peer has caused, rate-limited by the peer's IP address. */

@@ -1,5 +1,6 @@
 package io.spirula.common.msgr;
 
+import io.spirula.common.tenant.ThrottleLedger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ final class ClientMemoryThrottle {
      */
     private static final long BEHIND_BYTES_MAX = 8 << 20;
 
-    final EntityThrottle key;
+    final MessengerTenant key;
     private long heldBytes;
     private long unreadBytes;
     /** The bytes of unread replies that have already been written to the link's send buffer. */
@@ -24,7 +25,7 @@ final class ClientMemoryThrottle {
 
     private @Nullable ProtocolV2 heldBack;
 
-    ClientMemoryThrottle(EntityThrottle key) {
+    ClientMemoryThrottle(MessengerTenant key) {
         this.key = key;
         key.sessions++;
     }
@@ -84,6 +85,9 @@ final class ClientMemoryThrottle {
     boolean holdsBack(ProtocolV2 link) {
         if (!hasUsedShare()) {
             return false;
+        }
+        if (heldBack == null) {
+            (unreadBytes > 0 ? key.unreadBytes : key.requestBytes).record(ThrottleLedger.Effect.QUEUED);
         }
         heldBack = link;
 

@@ -7,7 +7,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cost of one client request in flight, which is charged to the {@link EntityThrottle} of the client's cephx
+ * The cost of one client request in flight, which is charged to the {@link MessengerTenant} of the client's cephx
  * entity.
  */
 final class EntityRequestCharge implements RequestCostAccount {
@@ -17,7 +17,7 @@ final class EntityRequestCharge implements RequestCostAccount {
      */
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(5);
 
-    private final EntityThrottle key;
+    private final MessengerTenant key;
     private final ClientMemoryThrottle client;
     private @Nullable Runnable continuation;
     private Reactor.@Nullable Timer readerTimer;
@@ -27,7 +27,7 @@ final class EntityRequestCharge implements RequestCostAccount {
     private boolean dependent;
     private boolean released;
 
-    EntityRequestCharge(EntityThrottle key, ClientMemoryThrottle client) {
+    EntityRequestCharge(MessengerTenant key, ClientMemoryThrottle client) {
         this.key = key;
         this.client = client;
     }
@@ -70,15 +70,7 @@ final class EntityRequestCharge implements RequestCostAccount {
 
     @Override
     public int timed(IntSupplier step) {
-        if (!key.all.isContended()) {
-            return step.getAsInt();
-        }
-        long start = key.all.nanoTime();
-        try {
-            return step.getAsInt();
-        } finally {
-            key.ranSince(start);
-        }
+        return key.timed(step);
     }
 
     @Override
@@ -92,12 +84,12 @@ final class EntityRequestCharge implements RequestCostAccount {
     @Override
     public void work(long bytes) {
         workBytes += bytes;
-        key.exceeded(Math.min(bytes, workBytes - EntityThrottle.ORDINARY_BYTES));
+        key.exceeded(Math.min(bytes, workBytes - MessengerTenant.ORDINARY_BYTES));
     }
 
     @Override
     public boolean mayKeep(long bytes) {
-        return key.mayKeep(bytes);
+        return key.keptBytes.admits(bytes);
     }
 
     @Override

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 final class FrameThrottle {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
-    final EntityThrottle key;
+    final MessengerTenant key;
     private final ProtocolV2 link;
     private long reservedBytes;
     private Reactor.@Nullable Timer stallTimer;
     private boolean hasProgressed;
 
-    FrameThrottle(EntityThrottle key, ProtocolV2 link) {
+    FrameThrottle(MessengerTenant key, ProtocolV2 link) {
         this.key = key;
         this.link = link;
     }
@@ -39,14 +39,11 @@ final class FrameThrottle {
      * entity.
      */
     void handle(Runnable handler) {
-        long start = key.all.nanoTime();
         long bytes = reservedBytes;
         reservedBytes = 0;
         key.receiving(-bytes);
-        key.all.active(key, start);
-        handler.run();
-        key.ranSince(start);
-        key.exceeded(bytes - EntityThrottle.ORDINARY_BYTES);
+        key.handle(handler);
+        key.exceeded(bytes - MessengerTenant.ORDINARY_BYTES);
     }
 
     /**
@@ -75,7 +72,7 @@ final class FrameThrottle {
             stallTimer.cancel();
         }
         key.receiving(-reservedBytes);
-        key.exceeded(reservedBytes - EntityThrottle.ORDINARY_BYTES);
+        key.exceeded(reservedBytes - MessengerTenant.ORDINARY_BYTES);
         reservedBytes = 0;
         key.leave(link);
     }

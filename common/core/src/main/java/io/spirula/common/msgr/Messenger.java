@@ -1,5 +1,6 @@
 package io.spirula.common.msgr;
 
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -51,6 +52,11 @@ public interface Messenger {
 
     /** Makes this messenger count its traffic in the given performance counters. Several messengers may share them. */
     default void countIn(TrafficCounters traffic) {}
+
+    /**
+     * Makes this messenger throttle clients by the settings of a ledger, and report there. Called before {@link #bind}.
+     */
+    default void reportTo(ThrottleLedger ledger) {}
 
     /**
      * Refuses peers without certain features from now on. Replaces the features of an earlier call, and leaves existing

@@ -29,6 +29,14 @@ import org.jspecify.annotations.Nullable;
  * use several links one after the other. Ceph: ProtocolV2 up to the session, dev/msgr2.
  */
 final class ProtocolV2 implements Transport.LinkHandler {
+    private static final long LINK_BYTES = 4 << 10;
+
+    /**
+     * The memory that a handshake frame needs, as a multiple of its size. The frame reader holds one copy. The
+     * {@link HandshakeTranscript} holds another, in a buffer that may be twice as large.
+     */
+    private static final int HANDSHAKE_COPIES = 3;
+
     /**
      * The size from which a message is flushed immediately instead of batched, so that the receiver can start working
      * on it.
@@ -71,6 +79,8 @@ final class ProtocolV2 implements Transport.LinkHandler {
      */
     private @Nullable FrameThrottle admission;
 
+    private long handshakeBytes;
+
     private boolean waitsForAdmission;
     private EntityAddr remoteAddress = EntityAddr.NONE;
     private int allowedOpeningRounds = 64;
@@ -111,7 +121,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         EntityType self = messenger.self().type();
         boolean isSmall = peerType == EntityType.CLIENT && self != EntityType.MDS;
         reader.allowMessages(isSmall ? MAX_CLIENT_FRONT_BYTES : MAX_FRONT_BYTES, MAX_DATA_BYTES);
-        messenger.handshakes().remove(this);
+        messenger.shares().handshakes.release(this);
         reader.receiveDataInto(messenger.options().dataBuffers());
     }
 
@@ -160,7 +170,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
      */
     private boolean admit(long bytes) {
         if (connection == null) {
-            messenger.handshakes().charge(this, bytes);
+            chargeHandshake(HANDSHAKE_COPIES * bytes);
             return state != State.CLOSED;
         }
         if (admission == null) {
@@ -176,6 +186,17 @@ final class ProtocolV2 implements Transport.LinkHandler {
         return !waitsForAdmission;
     }
 
+    /** Charges memory to the peer's address. Above the limit, closes connections, possibly this one. */
+    private void chargeHandshake(long bytes) {
+        handshakeBytes += bytes;
+        for (ProtocolV2 evicted : messenger
+                .shares()
+                .handshakes
+                .hold(this, "address " + remoteAddress().host(), handshakeBytes)) {
+            evicted.fail("too many handshakes", true);
+        }
+    }
+
     /** Retries reading the frame that was throttled. */
     void resume() {
         if (waitsForAdmission) {
@@ -186,7 +207,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         }
     }
 
-    EntityThrottle share() {
+    MessengerTenant share() {
         return Objects.requireNonNull(admission).key;
     }
 
@@ -246,7 +267,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         }
         messenger.flushSoon(this);
         if (!connecting) {
-            messenger.handshakes().charge(this, 0);
+            chargeHandshake(LINK_BYTES);
         }
     }
 

@@ -15,6 +15,7 @@ import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.OptionType;
 import io.spirula.common.metrics.PerfRegistry;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.Errno;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +26,7 @@ import java.util.Map;
  * The administration commands that every daemon has: options, performance counters, version. Their answers follow
  * Ceph's common/ceph_context.cc and common/admin_socket.cc.
  */
-public record AdminCommands(Config config, PerfRegistry counters) {
+public record AdminCommands(Config config, PerfRegistry counters, ThrottleLedger tenants) {
 
     public void register(CommandTable table) {
         about(table);
@@ -38,6 +39,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         table.add("1", "", "", "r", this::perfDump);
         table.add("perfcounters_schema", "", "", "r", c -> answer(c, Json.written(counters::schema)));
         table.add("2", "", "", "r", c -> answer(c, Json.written(counters::schema)));
+        table.add("dump_tenants", "show which tenants were throttled, and why", "", "r", this::dumpTenants);
         table.add("dump_mempools", "get mempool stats", "", "r", c -> answer(c, MempoolDump.dump()));
         table.add(
                 "perf reset name=var,type=CephString",
@@ -260,5 +262,18 @@ public record AdminCommands(Config config, PerfRegistry counters) {
                 counters.reset(name)
                         ? Json.object().put("success", "perf reset " + name)
                         : Json.object().put("error", "Not find: " + name));
+    }
+
+    private CommandHandlerResult dumpTenants(CommandInvocation call) {
+        List<Object> rows = Json.list(
+                tenants.recent(),
+                row -> Json.object()
+                        .put("tenant", row.tenant())
+                        .put("reason", row.reason())
+                        .put("effect", row.effect().label())
+                        .put("count", row.count())
+                        .put("paused_ms", row.paused().toMillis())
+                        .put("seconds_ago", row.age().toSeconds()));
+        return answer(call, Json.object().put("throttled", rows));
     }
 }

@@ -3,8 +3,8 @@ package io.spirula.common.daemon;
 import static io.spirula.common.config.GlobalConf.EXPORTER_ADDR;
 import static io.spirula.common.config.GlobalConf.EXPORTER_HTTP_PORT;
 
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.BlockingReactorCall;
-import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.admin.http.PrometheusScrapeHandler;
@@ -32,7 +32,7 @@ public final class MetricsEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
 
     private final String host;
-    private final @Nullable HttpServer server;
+    private final @Nullable BlockingHttpPort server;
     private volatile PrometheusScrapeHandler.@Nullable MetricsCollector source;
 
     /**
@@ -46,7 +46,7 @@ public final class MetricsEndpoint implements AutoCloseable {
         server = open(config);
     }
 
-    private @Nullable HttpServer open(Config config) {
+    private @Nullable BlockingHttpPort open(Config config) {
         String address = config.ifSet(EXPORTER_ADDR).orElse(host);
         long port = config.get(EXPORTER_HTTP_PORT);
         if (port < 0) {
@@ -76,9 +76,9 @@ public final class MetricsEndpoint implements AutoCloseable {
         return null;
     }
 
-    private HttpServer listen(String address, int port) throws IOException {
+    private BlockingHttpPort listen(String address, int port) throws IOException {
         InetAddress at = InetAddress.getByName(address.replaceAll("[\\[\\]]", ""));
-        return HttpServer.listen(new InetSocketAddress(at, port), null, this::answer);
+        return BlockingHttpPort.listen(new InetSocketAddress(at, port), null, this::answer);
     }
 
     /** Returns the metrics endpoint's host and port, or an empty string if it is not listening. */

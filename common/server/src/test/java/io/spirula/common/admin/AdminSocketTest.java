@@ -14,6 +14,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityName;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -53,7 +54,7 @@ class AdminSocketTest {
                 .add(3);
         group.latency("op_latency", PerfCounters.Description.of("Latency")).add(1_500_000_000);
         counters.add(group);
-        new AdminCommands(config, counters).register(commands);
+        new AdminCommands(config, counters, new ThrottleLedger(NettyReactor.SYSTEM_CLOCK)).register(commands);
         config.set("admin_socket", path.toString());
         service = AdminSocketService.open(config, commands, reactor, new DaemonLogControl() {
             @Override

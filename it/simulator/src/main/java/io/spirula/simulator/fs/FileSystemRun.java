@@ -52,7 +52,7 @@ public final class FileSystemRun {
     private MonotonicValueChecker size = new MonotonicValueChecker("size", List.of(FilePath.ROOT_INO));
 
     private FileSystemRun(long seed) {
-        simulation = new Simulation(seed);
+        simulation = Simulation.sometimesWithTenants(seed);
         random = simulation.newRandom();
         cluster = new SimCluster(simulation, 2, new TreeMap<>(Map.of("osd pool default pg num", "2")));
         cluster.network().setTcp(TcpSettings.random(random));

@@ -57,7 +57,6 @@ import org.jspecify.annotations.Nullable;
 final class SimCephFsClient implements Dispatcher, MonClientListener {
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final EntityName ADMIN = EntityName.client("admin");
     private static final int MAX_FORWARDS = 128;
     private static final Duration RENEWAL = Duration.ofSeconds(10);
 
@@ -118,7 +117,11 @@ final class SimCephFsClient implements Dispatcher, MonClientListener {
     private MdsMap map = MdsMap.EMPTY;
 
     SimCephFsClient(SimCluster cluster, int number) {
-        this(cluster, number, ADMIN, cluster.blueprint().keyringOf(ADMIN));
+        this(
+                cluster,
+                number,
+                cluster.keyOf("user" + number),
+                cluster.blueprint().keyring());
     }
 
     SimCephFsClient(SimCluster cluster, int number, EntityName name, Keyring keyring) {

@@ -93,7 +93,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private long lastDropNanos = Long.MAX_VALUE;
 
     private ClusterRun(long seed, RunSettings settings) {
-        simulation = new Simulation(seed);
+        simulation = Simulation.sometimesWithTenants(seed);
         plan = new RunPlan(seed, settings);
         int places = plan.hosts == 0 ? plan.osds : plan.hosts;
         cluster = new SimCluster(simulation, plan.monitors, plan.osds, places, options(plan), plan.realStores);

@@ -1,6 +1,7 @@
 package io.spirula.simulator.run;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.ObjectCursor;
@@ -10,7 +11,6 @@ import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.simulator.MonCommandJson;
 import io.spirula.simulator.SimCluster;

@@ -1,6 +1,7 @@
 package io.spirula.simulator.run;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
@@ -8,7 +9,6 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.store.rados.GatewayPools;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.simulator.SimulationFailure;
 import io.spirula.simulator.run.GatewayWorkload.ObjectContent;
 import io.spirula.simulator.run.GatewayWorkload.WorkloadObject;

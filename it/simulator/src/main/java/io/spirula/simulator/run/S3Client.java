@@ -4,16 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.EnumLookup;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.object.HttpTime;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimulationFailure;
@@ -146,6 +146,13 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
                 }))
                 .handle((x, error) -> new BufferedResponse(
                         error == null ? response.status() : 0, response.headers(), Bytes.concat(pieces)));
+    }
+
+    /** Sends a request without a signature, which the gateway schedules as that of another tenant. */
+    CompletableFuture<BufferedResponse> getAnonymously(String path) {
+        Headers headers = new Headers().set("host", "s3");
+        return service.handle(new Request("GET", path, "", headers, ByteSource.EMPTY, "192.0.2.8", false))
+                .thenCompose(S3Client::read);
     }
 
     private static String sign(String text) {

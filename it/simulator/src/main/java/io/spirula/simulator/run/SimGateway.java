@@ -2,21 +2,24 @@ package io.spirula.simulator.run;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.ReactorLink;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.daemon.MainReactorCallbacks;
 import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.ObjectChangeObserver;
 import io.spirula.rgw.iam.CredentialLookup;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimulationFailure;
 import io.spirula.simulator.check.LinearizabilityChecker;
@@ -39,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An S3 gateway with a client that sends random requests, some at the same time. It sometimes dies in the middle of
- * them, and a new process starts after a while.
+ * them, and a new process starts after a while. In a simulation with tenants, it has up to three reactors, and a
+ * stranger competes with the client.
  */
 final class SimGateway extends SimClient implements FaultContext.CrashableClient {
     private static final int MOST_IN_PROGRESS = 4;
@@ -55,15 +59,21 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     /** The gateway crashes at one in this many steps, on average, if it has requests in flight. */
     private static final int STEPS_OF_A_PROCESS = 150;
 
-    /** The gateway and its S3 client in a process that has connected to the cluster. */
-    private record GatewayWithS3Client(GatewayStorageLayer gateway, S3Client client) {}
+    /** One reactor of the gateway, with its S3 client and its own client of the cluster. */
+    private record ServingReactor(GatewayStorageLayer gateway, S3Client client, ClientProcess process) {}
 
-    private record InFlightS3Op(LinearizabilityChecker history, ModeledS3Op op) {}
+    private record InFlightS3Op(LinearizabilityChecker history, ModeledS3Op op, ClientProcess process) {}
 
     private final GatewayWorkload work;
     private final RadosStoreSettings settings;
     private final Map<Integer, InFlightS3Op> begun = new LinkedHashMap<>();
-    private @Nullable GatewayWithS3Client running;
+    /** The reactors of the process, the main one first. */
+    private final List<ServingReactor> reactors = new ArrayList<>();
+
+    /** The reactor that gets the next request; null until the gateway is open. */
+    private @Nullable ServingReactor running;
+
+    private boolean hasStranger;
     private int inProgress;
     private boolean collecting;
     private boolean downloading;
@@ -77,23 +87,44 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
 
     /** Connects to the cluster and opens the gateway. It accepts requests once the future completes. */
     CompletableFuture<Void> open() {
+        reactors.clear();
+        int count = cluster.simulation().hasTenants() ? random.nextInt(1, 4) : 1;
+        return AsyncLoop.whileTrue(
+                        () -> openReactor(count).thenApply(opened -> reactors.add(opened) && reactors.size() < count))
+                .thenRun(() -> running = reactors.getFirst());
+    }
+
+    private CompletableFuture<ServingReactor> openReactor(int count) {
         RadosEnvironment environment = cluster.network().environment(host);
         return cluster.client(host)
                 .environment(environment)
                 .connectAsync()
-                .thenCompose(rados -> {
-                    process = new ClientProcess(host, rados.instanceId());
-                    return RadosStore.open(rados, environment, settings);
-                })
-                .thenCompose(store -> GatewayStorageLayer.open(
-                        store, host, environment.random(), GARBAGE_DELAY, EncryptionSettings.DEFAULT))
-                .thenAccept(gateway -> {
-                    gateway.enableCache();
-                    var authenticator = new Authenticator(new CredentialLookup(gateway), host);
-                    var addressing = new RequestTargetParser(List.of(), List.of());
-                    var service = new S3Service(gateway, host, authenticator, addressing, S3ServiceOptions.DEFAULT);
-                    running = new GatewayWithS3Client(gateway, new S3Client(host, random, service));
-                });
+                .thenCompose(rados -> RadosStore.open(rados, environment, settings.withReactors(count))
+                        .thenCompose(store -> openLayer(store, environment.random()))
+                        .thenApply(gateway -> new ServingReactor(
+                                gateway,
+                                new S3Client(host, random, newService(gateway)),
+                                new ClientProcess(host, rados.instanceId()))));
+    }
+
+    private CompletableFuture<GatewayStorageLayer> openLayer(RadosStore store, RandomGenerator names) {
+        if (reactors.isEmpty()) {
+            return GatewayStorageLayer.open(store, host, names, GARBAGE_DELAY, EncryptionSettings.DEFAULT);
+        }
+        var toMain = new ReactorLink(new ThreadHandoff(host, random), new ThreadHandoff(host, random));
+        GatewayStorageLayer layer = gateway().onReactor(store, names, toMain);
+        layer.replicate(
+                new MainReactorCallbacks(ObjectChangeObserver.NONE, gateway().replication(), toMain));
+        return CompletableFuture.completedFuture(layer);
+    }
+
+    private S3Service newService(GatewayStorageLayer gateway) {
+        gateway.enableCache();
+        var authenticator = new Authenticator(new CredentialLookup(gateway), host);
+        var addressing = new RequestTargetParser(List.of(), List.of());
+        return reactors.isEmpty()
+                ? new S3Service(gateway, host, authenticator, addressing, S3ServiceOptions.DEFAULT)
+                : reactors.getFirst().client.service().onReactor(gateway, host, authenticator);
     }
 
     /** Opens the gateway, and sends requests from then on. */
@@ -125,7 +156,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     }
 
     GatewayStorageLayer gateway() {
-        return Objects.requireNonNull(running, "open").gateway;
+        return reactors.getFirst().gateway;
     }
 
     S3Client client() {
@@ -183,6 +214,10 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
                 || target.history().inFlight() >= MOST_ON_AN_OBJECT) {
             return;
         }
+        if (cluster.simulation().hasTenants()) {
+            running = reactors.get(random.nextInt(reactors.size()));
+            competeAsStranger(target);
+        }
         if (target.isFleeting() && random.nextInt(3) == 0) {
             changeBucket(target, random.nextInt(3) > 0);
         } else if (kind < 9) {
@@ -225,6 +260,18 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         }
     }
 
+    private void competeAsStranger(WorkloadObject target) {
+        if (!hasStranger && random.nextInt(8) == 0) {
+            hasStranger = true;
+            expect("a stranger's request", client().getAnonymously(target.path()), answer -> {
+                hasStranger = false;
+                if (answer.status() == 200) {
+                    throw new SimulationFailure("a stranger has read " + target);
+                }
+            });
+        }
+    }
+
     /** Counts a request as in flight until its future completes. Fails the run if the future fails. */
     private void run(CompletableFuture<?> task) {
         inProgress++;
@@ -259,7 +306,10 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
 
     private int begin(LinearizabilityChecker history, ModeledS3Op op) {
         int id = work.board.nextOperation();
-        begun.put(id, new InFlightS3Op(history, op));
+        // The main reactor commits the changes of buckets.
+        ServingReactor writer =
+                op instanceof ModeledS3Op.CreateBucket ? reactors.getFirst() : Objects.requireNonNull(running);
+        begun.put(id, new InFlightS3Op(history, op, writer.process));
         history.begin(id, host + "/" + host.incarnation(), op);
         return id;
     }
@@ -270,7 +320,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         if (answer.isUndecided()) {
             history.note(id + " ends with " + answer);
             history.stopWaiting(id);
-            work.orphaned(id, history, request.op, process);
+            work.orphaned(id, history, request.op, request.process);
         } else {
             history.end(id, result.apply(answer));
             work.board.answered(id);
@@ -392,8 +442,9 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         if (host.isUp()) {
             host.crash();
             running = null;
-            begun.forEach((id, request) -> work.orphaned(id, request.history, request.op, process));
+            begun.forEach((id, request) -> work.orphaned(id, request.history, request.op, request.process));
             begun.clear();
+            hasStranger = false;
             inProgress = 0;
             collecting = false;
             downloading = false;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.ObjectListing;
@@ -16,7 +17,6 @@ import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;

@@ -5,14 +5,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteAccumulator;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.ByteAccumulator;
-import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.Period;

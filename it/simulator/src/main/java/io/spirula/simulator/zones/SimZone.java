@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.env.Clock;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.RadosEnvironment;
@@ -16,7 +17,6 @@ import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.simulator.MonCommandJson;

@@ -1,6 +1,7 @@
 package io.spirula.simulator.zones;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
@@ -11,7 +12,6 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.simulator.SimulationFailure;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.spirula.it.bench;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
@@ -16,8 +18,6 @@ import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.ByteSource;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

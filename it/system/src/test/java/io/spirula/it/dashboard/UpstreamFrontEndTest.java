@@ -2,7 +2,7 @@ package io.spirula.it.dashboard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.it.support.Tier;
@@ -96,7 +96,7 @@ class UpstreamFrontEndTest {
         List<String> failed = new CopyOnWriteArrayList<>();
         try (HttpClient http = HttpClient.newHttpClient();
                 ManagedCluster cluster = ManagedCluster.start(1);
-                HttpServer site = HttpServer.listen(
+                BlockingHttpPort site = BlockingHttpPort.listen(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         null,
                         request -> answer(files, cluster.url(), http, failed, request));

@@ -1,6 +1,6 @@
 package io.spirula.it.fuzz;
 
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.PrometheusScrapeHandler;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.metrics.text.PrometheusTextWriter;
@@ -25,7 +25,7 @@ final class HttpServerTarget {
                 .map(Bytes::of)
                 .toList();
         try {
-            HttpServer server = HttpServer.listen(
+            BlockingHttpPort server = BlockingHttpPort.listen(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     null,
                     request -> PrometheusScrapeHandler.answer(request, PrometheusTextWriter::new));

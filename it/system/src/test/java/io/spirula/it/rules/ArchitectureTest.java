@@ -63,6 +63,7 @@ class ArchitectureTest {
                     "io.spirula.common.admin..",
                     "io.spirula.rgw.http..",
                     "io.spirula.rgw.kafka..",
+                    "io.spirula.common.http",
                     "io.spirula.common.http.client..",
                     "io.spirula.rgw.store.file..",
                     "io.spirula.common.daemon..",
@@ -158,6 +159,7 @@ class ArchitectureTest {
                         "io.spirula.common.admin.http..",
                         "io.spirula.common.msgr.netty..",
                         "io.spirula.rgw.http..",
+                        "io.spirula.common.http",
                         "io.spirula.common.http.client..",
                         "io.spirula.it.bench..") // A benchmark runs its HTTP clients on the gateway's reactors.
                 .should()

@@ -2,12 +2,10 @@ package io.spirula.rgw.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.timeout.IdleStateHandler;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.it.fuzz.FuzzTarget;
-import io.spirula.rgw.message.Response;
-import io.spirula.rgw.stream.ByteAccumulator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -32,9 +30,7 @@ public final class HttpTarget {
                     served[0] = error == null;
                     return error == null ? Response.of(200, "text/plain", body) : Response.of(400);
                 });
-        IdleStateHandler idle = new IdleStateHandler(0, 0, 65);
-        EmbeddedChannel channel =
-                new EmbeddedChannel(idle, new HttpServerCodec(), new HttpConnection(handler, idle, false));
+        EmbeddedChannel channel = TestFrontend.connect(handler);
         channel.writeInbound(Unpooled.wrappedBuffer(input.toArray()));
         channel.finishAndReleaseAll();
         return served[0];

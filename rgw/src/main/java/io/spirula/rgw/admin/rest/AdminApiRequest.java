@@ -2,6 +2,7 @@ package io.spirula.rgw.admin.rest;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminParameters;
@@ -11,7 +12,6 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.xml.XmlFormatter;
 import java.util.HashMap;

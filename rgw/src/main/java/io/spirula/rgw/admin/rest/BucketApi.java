@@ -1,11 +1,11 @@
 package io.spirula.rgw.admin.rest;
 
 import io.spirula.common.format.Formatter;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.BucketCheck;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import java.util.concurrent.CompletableFuture;
 

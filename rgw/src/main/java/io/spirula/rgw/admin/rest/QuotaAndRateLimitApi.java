@@ -4,16 +4,16 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.format.Formatter;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.json.Jackson;
+import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserDocument;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.ratelimit.RateLimit;
-import io.spirula.rgw.stream.ByteAccumulator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 

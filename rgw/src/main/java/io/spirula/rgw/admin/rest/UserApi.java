@@ -1,6 +1,7 @@
 package io.spirula.rgw.admin.rest;
 
 import io.spirula.common.format.Formatter;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.UserAdmin;
@@ -8,7 +9,6 @@ import io.spirula.rgw.admin.UserDocument;
 import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.Right;
 import java.util.ArrayList;
 import java.util.List;

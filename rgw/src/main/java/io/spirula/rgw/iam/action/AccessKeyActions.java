@@ -1,8 +1,8 @@
 package io.spirula.rgw.iam.action;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.AccountRegistry;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;

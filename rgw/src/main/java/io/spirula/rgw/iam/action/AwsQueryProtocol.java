@@ -1,8 +1,8 @@
 package io.spirula.rgw.iam.action;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.DeclaredRights;

@@ -1,5 +1,6 @@
 package io.spirula.rgw.iam.action;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
@@ -12,7 +13,6 @@ import io.spirula.rgw.iam.ManagedPolicyLookup;
 import io.spirula.rgw.iam.OidcProvider;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.message.QueryParameters;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.oidc.OidcIssuer;
 import io.spirula.rgw.iam.OidcProvider;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;

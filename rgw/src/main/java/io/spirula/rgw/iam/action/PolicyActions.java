@@ -1,10 +1,10 @@
 package io.spirula.rgw.iam.action;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.ManagedPolicy;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;

@@ -1,6 +1,6 @@
 package io.spirula.rgw.iam.action;
 
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.operation.DeclaredRights;
 import io.spirula.rgw.policy.Action;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.spirula.rgw.iam.action;
 
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
@@ -7,7 +9,6 @@ import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
 import io.spirula.rgw.iam.SessionTokens;
 import io.spirula.rgw.iam.StsSession;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.ConditionContextBuilder;
@@ -18,7 +19,6 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.PolicyDocument;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.s3.access;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.EnumLookup;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.OwnerDisplayNames;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.access;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.BucketAccessSettings;

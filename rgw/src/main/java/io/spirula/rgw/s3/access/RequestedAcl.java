@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3.access;
 
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.message.S3Error;
@@ -13,7 +14,6 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.BucketAccessSettings;
 import io.spirula.rgw.policy.Grant;
 import io.spirula.rgw.policy.Grantee;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

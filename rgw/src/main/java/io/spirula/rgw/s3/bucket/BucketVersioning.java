@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.bucket;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Versioning;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.XmlResponses;

@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3.bucket;
 
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.logging.BucketLogging;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.s3.bucket;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.s3.bucket;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.QuotaEnforcer;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import java.util.concurrent.CompletableFuture;

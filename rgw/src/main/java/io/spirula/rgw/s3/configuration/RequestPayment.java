@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3.configuration;
 
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;

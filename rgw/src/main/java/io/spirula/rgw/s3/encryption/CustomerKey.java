@@ -1,9 +1,9 @@
 package io.spirula.rgw.s3.encryption;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import java.util.Base64;

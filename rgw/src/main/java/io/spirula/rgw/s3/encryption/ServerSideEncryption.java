@@ -1,6 +1,8 @@
 package io.spirula.rgw.s3.encryption;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
@@ -8,8 +10,6 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.lock;
 
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.EventHoldDuration;
 import io.spirula.rgw.operation.PutObjectSubresourceOperation;

@@ -1,11 +1,11 @@
 package io.spirula.rgw.s3.logging;
 
 import io.spirula.common.env.Futures;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectChangeLog;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.multipart;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.NewObjectMetadata;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;

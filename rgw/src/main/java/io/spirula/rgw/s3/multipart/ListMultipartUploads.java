@@ -1,10 +1,10 @@
 package io.spirula.rgw.s3.multipart;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.message.QueryParameters;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.operation.RequestContext;

@@ -1,6 +1,8 @@
 package io.spirula.rgw.s3.multipart;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksumType;
 import io.spirula.rgw.checksum.ObjectChecksum;
@@ -8,8 +10,6 @@ import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.EnumLookup;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.xml.XmlWriter;

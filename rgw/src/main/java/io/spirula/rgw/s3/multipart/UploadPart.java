@@ -1,10 +1,10 @@
 package io.spirula.rgw.s3.multipart;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.UploadedPart;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;

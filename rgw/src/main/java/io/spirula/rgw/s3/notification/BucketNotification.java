@@ -1,8 +1,9 @@
 package io.spirula.rgw.s3.notification;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.notification.NotificationRule;
@@ -11,7 +12,6 @@ import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.spirula.rgw.s3.notification;
 
 import io.spirula.common.format.Formatter;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.message.QueryParameters;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;

@@ -1,13 +1,13 @@
 package io.spirula.rgw.s3.object;
 
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Base64;

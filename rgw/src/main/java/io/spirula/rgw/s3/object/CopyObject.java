@@ -1,13 +1,14 @@
 package io.spirula.rgw.s3.object;
 
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
@@ -18,7 +19,6 @@ import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
-import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.Map;

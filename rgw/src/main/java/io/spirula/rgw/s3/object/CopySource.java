@@ -1,14 +1,15 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
@@ -18,7 +19,6 @@ import io.spirula.rgw.operation.TargetAuthorization;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.configuration.RequestPayment;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.common.env.Futures;
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.s3.object;
 
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Headers;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.RequestContext;

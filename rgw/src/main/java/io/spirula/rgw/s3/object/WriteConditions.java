@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.object;
 
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;

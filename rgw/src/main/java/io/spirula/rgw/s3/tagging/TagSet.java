@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.tagging;
 
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.website;
 
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.message.Request;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlElement;

@@ -2,7 +2,7 @@ package io.spirula.rgw.s3.website;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;

@@ -1,8 +1,8 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.common.env.Reactor;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

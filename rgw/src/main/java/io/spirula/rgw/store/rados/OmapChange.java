@@ -1,9 +1,9 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
-import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

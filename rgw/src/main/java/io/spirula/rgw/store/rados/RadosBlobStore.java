@@ -2,6 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.op.OsdOp;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ObjectCursor;
@@ -12,7 +13,6 @@ import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.StoreRepair;
-import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BufferRetention;
 import java.util.List;
 import java.util.Map;

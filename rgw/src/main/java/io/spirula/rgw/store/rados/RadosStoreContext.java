@@ -2,8 +2,8 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;

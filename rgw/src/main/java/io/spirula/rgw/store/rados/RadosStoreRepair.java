@@ -2,12 +2,12 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.ShardInspection.DamagedShard;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,14 +2,14 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.store.rados.ShardState.ShardRef;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.LoopStep;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,14 @@
 package io.spirula.rgw.store.rados;
 
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair.DamageKind;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.store.rados.ShardState.ShardRef;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.AttemptOutcome;
-import io.spirula.rgw.stream.FutureFailures;
-import io.spirula.rgw.stream.LoopStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.store.rados.ShardState.ShardRef;
-import io.spirula.rgw.stream.FutureFailures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;

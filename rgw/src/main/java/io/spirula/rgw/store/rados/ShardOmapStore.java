@@ -1,10 +1,10 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableRevision;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.LoopStep;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.store.rados.ShardState.ShardRef;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

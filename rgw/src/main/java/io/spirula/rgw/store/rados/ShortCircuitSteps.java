@@ -1,6 +1,6 @@
 package io.spirula.rgw.store.rados;
 
-import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.common.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.store.rados.ShardState.ShardRef;
-import io.spirula.rgw.stream.AsyncLoop;
-import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.ShardState.Phase;
 import io.spirula.rgw.store.rados.ShardState.ShardRef;
-import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

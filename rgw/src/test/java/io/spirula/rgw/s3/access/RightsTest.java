@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
 import java.time.Duration;
 import java.util.List;

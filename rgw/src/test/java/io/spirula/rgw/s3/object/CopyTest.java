@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.message.Response;
+import io.spirula.common.http.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.spirula.rgw.s3.object;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.rgw.message.Headers;
+import io.spirula.common.http.message.Headers;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.xml.XmlElement;

@@ -29,8 +29,12 @@ public final class BindFailureExplainer {
 
     /** Returns the reason for a failed bind as a message for the user, with a hint if the port is in use. */
     public static String reason(InetSocketAddress address, Throwable cause) {
-        String message =
-                String.valueOf(cause.getMessage()).replaceFirst("^bind\\(\\.\\.\\) failed with error\\(-\\d+\\): ", "");
-        return message + (isInUse(address, cause) ? ": stop what runs there or configure another address" : "");
+        return systemMessage(cause)
+                + (isInUse(address, cause) ? ": stop what runs there or configure another address" : "");
+    }
+
+    /** Returns the words of the operating system for a failure to bind. */
+    public static String systemMessage(Throwable cause) {
+        return String.valueOf(cause.getMessage()).replaceFirst("^bind\\(\\.\\.\\) failed with error\\(-\\d+\\): ", "");
     }
 }

@@ -10,6 +10,7 @@ import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.TrafficCounters;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -74,6 +75,11 @@ public final class NettyMessenger implements Messenger {
     @Override
     public EntityId self() {
         return messenger.self();
+    }
+
+    @Override
+    public void reportTo(ThrottleLedger ledger) {
+        messenger.reportTo(ledger);
     }
 
     @Override

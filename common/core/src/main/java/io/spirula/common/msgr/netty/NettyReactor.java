@@ -41,6 +41,11 @@ public final class NettyReactor implements Reactor, AutoCloseable {
         public long nanoTime() {
             return System.nanoTime();
         }
+
+        @Override
+        public long cpuNanos() {
+            return ThreadCpuClock.read();
+        }
     };
 
     private final MultiThreadIoEventLoopGroup group;

@@ -10,14 +10,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to an {@link HttpServer}.
+ * A request to a {@link BlockingHttpPort}.
  *
  * @param rawPath the path as it was sent, with valid escapes; it starts with a slash
  * @param query the text after the question mark as it was sent; empty if there is none
  * @param headers the headers' values; names are compared without regard to case
  * @param body the whole body; empty if it is streamed
  * @param client the client's IP address
- * @param stream the body while it arrives, if {@link HttpServer.Handler#streamsBody} asks for that; otherwise null
+ * @param stream the body while it arrives, if {@link BlockingHttpPort.Handler#streamsBody} asks for that; otherwise
+ *     null
  */
 public record HttpServerRequest(
         String method,

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response of an {@link HttpServer}.
+ * A response of a {@link BlockingHttpPort}.
  *
  * @param stream a body of any size in place of {@code body}, or null. The server reads it as fast as the client takes
  *     it, and closes it. Its length is the header Content-Length, if there is one.

@@ -1,6 +1,6 @@
 /**
- * The HTTP server for a daemon's metrics, the dashboard and the management API, with TLS certificates and blocking
- * calls from request threads to the daemon's reactor.
+ * Blocking HTTP handlers for a daemon's metrics, the consoles and the management API, with TLS certificates and calls
+ * from request threads to the daemon's reactor.
  */
 @org.jspecify.annotations.NullMarked
 package io.spirula.common.admin.http;

@@ -72,7 +72,7 @@ class ServerCertificateTest {
     @Test
     void aClientThatChecksTheHostNameAcceptsASelfSignedCertificate() throws Exception {
         ServerCertificate valid = ServerCertificate.selfSigned("test", HOSTS, Instant.now(), BigInteger.ONE);
-        try (HttpServer server = HttpServer.listen(
+        try (BlockingHttpPort server = BlockingHttpPort.listen(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         valid.context(),
                         request -> HttpServerResponse.of(200, "text/plain", "x".repeat(1 << 20)));
@@ -205,7 +205,7 @@ class ServerCertificateTest {
     void aServerClosesWhileAClientDoesNotRead() throws Exception {
         ServerCertificate valid = ServerCertificate.selfSigned("test", HOSTS, Instant.now(), BigInteger.ONE);
         byte[] large = new byte[50_000_000];
-        HttpServer server = HttpServer.listen(
+        BlockingHttpPort server = BlockingHttpPort.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 valid.context(),
                 request -> new HttpServerResponse(200, Map.of(), large));

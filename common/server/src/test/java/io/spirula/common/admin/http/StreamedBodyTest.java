@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,12 +14,10 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -30,11 +26,10 @@ class StreamedBodyTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @Test
-    void anUploadIsReadOnlyOnDemandAndFailsIfTheClientLeaves() throws IOException {
-        List<InputStream> bodies = new ArrayList<>();
-        Queue<Runnable> calls = new ArrayDeque<>();
-        EmbeddedChannel channel = new EmbeddedChannel();
-        HttpServer.Handler handler = new HttpServer.Handler() {
+    void anUploadReachesItsHandlerWhileItArrivesAndFailsIfTheClientLeaves() throws Exception {
+        CompletableFuture<InputStream> body = new CompletableFuture<>();
+        CompletableFuture<HttpServerResponse> response = new CompletableFuture<>();
+        BlockingHttpPort.Handler handler = new BlockingHttpPort.Handler() {
             @Override
             public boolean streamsBody(String method, String path) {
                 return true;
@@ -42,16 +37,22 @@ class StreamedBodyTest {
 
             @Override
             public HttpServerResponse handle(HttpServerRequest request) {
-                bodies.add(Objects.requireNonNull(request.stream()));
-                return HttpServerResponse.of(200, "text/plain", "");
+                body.complete(Objects.requireNonNull(request.stream()));
+                return response.join();
             }
         };
-        HttpServerConnection.addTo(channel.pipeline(), LOOPBACK, new PerAddressLimiter(1), handler, calls::add);
-        channel.writeInbound(Unpooled.copiedBuffer("PUT / HTTP/1.1\r\nContent-Length: 9000000000\r\n\r\nabc", UTF_8));
-        assertThat(channel.config().isAutoRead()).isFalse();
-        channel.close().syncUninterruptibly();
-        calls.remove().run();
-        assertThatThrownBy(bodies.getFirst()::readAllBytes).hasMessageContaining("the connection has ended");
+        try (BlockingHttpPort server = BlockingHttpPort.listen(new InetSocketAddress(LOOPBACK, 0), null, handler)) {
+            try (Socket socket = new Socket(LOOPBACK, server.address().getPort())) {
+                socket.getOutputStream()
+                        .write("PUT / HTTP/1.1\r\nContent-Length: 9000000000\r\n\r\nabc".getBytes(UTF_8));
+                assertThat(body.get(1, TimeUnit.MINUTES).readNBytes(3))
+                        .asString(UTF_8)
+                        .isEqualTo("abc");
+            }
+            assertThatThrownBy(body.join()::readAllBytes).hasMessageContaining("incomplete body");
+        } finally {
+            response.complete(HttpServerResponse.of(200, "text/plain", ""));
+        }
     }
 
     @Test
@@ -89,7 +90,7 @@ class StreamedBodyTest {
                 readUntilClosed.complete(total);
             }
         };
-        try (HttpServer server = serving(endless)) {
+        try (BlockingHttpPort server = serving(endless)) {
             try (Socket socket = get(server)) {
                 socket.getInputStream().skipNBytes(4 << 20);
             }
@@ -101,21 +102,22 @@ class StreamedBodyTest {
     void aDownloadWhoseSourceFailsHasNoLastChunk() throws IOException {
         InputStream broken = InputStream.nullInputStream();
         broken.close();
-        try (HttpServer server = serving(new SequenceInputStream(new ByteArrayInputStream(new byte[] {'a'}), broken));
+        try (BlockingHttpPort server =
+                        serving(new SequenceInputStream(new ByteArrayInputStream(new byte[] {'a'}), broken));
                 Socket socket = get(server)) {
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
                     .endsWith("\r\n\r\n1\r\na\r\n");
         }
     }
 
-    private static HttpServer serving(InputStream body) throws IOException {
-        return HttpServer.listen(
+    private static BlockingHttpPort serving(InputStream body) throws IOException {
+        return BlockingHttpPort.listen(
                 new InetSocketAddress(LOOPBACK, 0),
                 null,
                 request -> new HttpServerResponse(200, Map.of(), new byte[0], body));
     }
 
-    private static Socket get(HttpServer server) throws IOException {
+    private static Socket get(BlockingHttpPort server) throws IOException {
         Socket socket = new Socket(LOOPBACK, server.address().getPort());
         socket.setSoTimeout(60_000);
         socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8));

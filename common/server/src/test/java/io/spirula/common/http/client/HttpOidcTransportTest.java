@@ -3,7 +3,7 @@ package io.spirula.common.http.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.encoding.Bytes;
@@ -112,7 +112,7 @@ class HttpOidcTransportTest {
     void aThumbprintVouchesForACertificateWithTheRightName(String name, boolean matches, String outcome)
             throws Exception {
         ServerCertificate own = certificate(name);
-        try (HttpServer secure = HttpServer.listen(
+        try (BlockingHttpPort secure = BlockingHttpPort.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 own.context(),
                 request -> HttpServerResponse.of(200, "application/json", "{}"))) {
@@ -152,7 +152,7 @@ class HttpOidcTransportTest {
     void anUntrustedCertificateIsRefused() throws IOException {
         SSLContext tls = ServerCertificate.selfSigned("localhost", List.of(), Instant.now(), BigInteger.ONE)
                 .context();
-        try (HttpServer secure = HttpServer.listen(
+        try (BlockingHttpPort secure = BlockingHttpPort.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 tls,
                 request -> HttpServerResponse.of(200, "application/json", "{}"))) {

@@ -1,0 +1,146 @@
+package io.spirula.common.http;
+
+import io.netty.channel.Channel;
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.LogRateLimiter;
+import io.spirula.common.tenant.AddressTenants;
+import io.spirula.common.tenant.EvictingLimit;
+import io.spirula.common.tenant.ThrottleLedger;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Enforces the limits of connections, for any number of ports and reactors together. An {@link EvictingLimit} chooses
+ * the connection that has to go, and this class ends it as gently as it can afford. Thread-safe.
+ */
+public final class ConnectionAdmission {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionAdmission.class);
+
+    /** The time in which an evicted connection has to finish or to send its request. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    private final HttpServer.Limits limits;
+    private final EvictingLimit<Channel> shares;
+    private final EvictingLimit<Channel> heads;
+    /** One permit for each evicted connection whose request may still finish. */
+    private final Semaphore finishing;
+    /** One permit for each evicted connection that gets status 503. A flood of these cuts off no request in flight. */
+    private final Semaphore refusing;
+
+    private final AtomicLong open = new AtomicLong();
+    private final LogRateLimiter warnings;
+    private long evictions;
+
+    public ConnectionAdmission(HttpServer.Limits limits, Clock clock, ThrottleLedger ledger) {
+        this.limits = limits;
+        warnings = new LogRateLimiter(clock, 1);
+        shares = new EvictingLimit<>("connections", limits.maxConnections(), this::isUnused, ledger);
+        heads = new EvictingLimit<>("request headers", limits.headBytes(), channel -> true, ledger);
+        finishing = new Semaphore(Math.ceilDiv(limits.maxConnections(), 8));
+        refusing = new Semaphore(Math.ceilDiv(limits.maxConnections(), 8));
+    }
+
+    public HttpServer.Limits limits() {
+        return limits;
+    }
+
+    /** Returns the number of open connections, including evicted ones that are ending. */
+    public long connections() {
+        return open.get();
+    }
+
+    /** Returns the number of connections that the limit has ended or refused so far. */
+    public synchronized long evictions() {
+        return evictions;
+    }
+
+    /** Counts a new connection. Above the limit, evicts that connection or another. */
+    void admit(Channel channel) {
+        open.incrementAndGet();
+        List<Channel> evicted = shares.hold(channel, AddressTenants.beforeRequest(NettyChannels.peer(channel)), 1);
+        channel.closeFuture().addListener(unused -> {
+            shares.release(channel);
+            open.decrementAndGet();
+        });
+        for (Channel victim : evicted) {
+            countEviction();
+            if (victim.eventLoop().inEventLoop()) {
+                evict(victim);
+            } else {
+                victim.eventLoop().execute(() -> evict(victim));
+            }
+        }
+    }
+
+    /** Returns the limit for the memory of large request heads. */
+    EvictingLimit<Channel> heads() {
+        return heads;
+    }
+
+    private synchronized void countEviction() {
+        evictions++;
+        warnings.log(
+                this,
+                LOG::warn,
+                () -> "all " + limits.maxConnections() + " connections are in use, and " + evictions
+                        + " have been ended or refused so far; for S3, more heap and more open files raise the limit");
+    }
+
+    /**
+     * Ends a connection. A request in flight may finish, or else an overloaded server would waste its work. A request
+     * that is about to arrive gets status 503, because clients expect only an unused connection to be closed.
+     */
+    private void evict(Channel channel) {
+        HttpConnection connection = connectionOf(channel);
+        Semaphore permits = connection != null && connection.isIdle() ? refusing : finishing;
+        if (connection == null || isUnused(channel) || !permits.tryAcquire()) {
+            NettyChannels.close(channel);
+            return;
+        }
+        connection.evict();
+        Future<?> deadline =
+                channel.eventLoop().schedule(() -> NettyChannels.close(channel), GRACE.toNanos(), TimeUnit.NANOSECONDS);
+        channel.closeFuture().addListener(unused -> {
+            deadline.cancel(false);
+            permits.release();
+        });
+    }
+
+    IncomingRequest.Sender senderOf(Channel channel) {
+        return new IncomingRequest.Sender() {
+            private String assigned = "";
+
+            @Override
+            public void assignTo(String tenant) {
+                if (!tenant.equals(assigned)) { // All reactors share the limit's lock.
+                    assigned = tenant;
+                    shares.assign(channel, tenant);
+                }
+            }
+
+            @Override
+            public void disconnect() {
+                NettyChannels.close(channel);
+            }
+        };
+    }
+
+    private static @Nullable HttpConnection connectionOf(Channel channel) {
+        return channel.pipeline().get(HttpConnection.class);
+    }
+
+    private boolean isUnused(Channel channel) {
+        HttpConnection connection = connectionOf(channel);
+        long now = channel.eventLoop().ticker().nanoTime();
+        return connection == null
+                || connection.isIdleSince(now - limits.unusedAfter().toNanos())
+                || connection.isStarvedSince(now - GRACE.toNanos());
+    }
+}

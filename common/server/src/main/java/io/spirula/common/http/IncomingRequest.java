@@ -1,0 +1,33 @@
+package io.spirula.common.http;
+
+import io.spirula.common.http.message.Headers;
+import io.spirula.common.stream.ByteSource;
+
+/**
+ * A request whose head has arrived.
+ *
+ * @param path the path as it was sent, with one character for each byte
+ * @param query the query likewise, without the question mark
+ * @param body the body without HTTP's own chunks; the socket is read only on its demand
+ * @param peer the client's IP address
+ * @param secure whether the request came over TLS
+ */
+public record IncomingRequest(
+        String method,
+        String path,
+        String query,
+        Headers headers,
+        ByteSource body,
+        String peer,
+        boolean secure,
+        Sender sender) {
+
+    /** The connection of a request. */
+    public interface Sender {
+        /** Counts the connection against a tenant's share, instead of that of its address or its previous tenant. */
+        void assignTo(String tenant);
+
+        /** Closes the connection without a response. */
+        void disconnect();
+    }
+}

@@ -1,0 +1,43 @@
+package io.spirula.common.stream;
+
+import io.spirula.common.env.Futures;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Helpers for handling the exceptions of {@link CompletableFuture}s. */
+public final class FutureFailures {
+    private FutureFailures() {}
+
+    /** Returns the class and the message of the {@link Futures#cause}, for a line of the log. */
+    public static String text(Throwable error) {
+        return Futures.cause(error).toString();
+    }
+
+    /** Starts an asynchronous step. Whatever the step throws fails the returned future, as in {@code thenCompose}. */
+    public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> step) {
+        try {
+            return step.get();
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Returns a handler for {@code exceptionallyCompose} that recovers from one type of exception with {@code next}.
+     */
+    public static <T> Function<Throwable, CompletableFuture<T>> on(
+            Class<? extends Throwable> kind, Supplier<CompletableFuture<T>> next) {
+        return error -> kind.isInstance(Futures.cause(error)) ? next.get() : CompletableFuture.failedFuture(error);
+    }
+
+    /** Completes a future: exceptionally if {@code error} is set, and otherwise with {@code value}. */
+    public static <T> void settle(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable error) {
+        if (error == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(error);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.spirula.rgw.http;
+
+import io.spirula.common.http.HttpFault;
+import io.spirula.common.http.HttpService;
+import io.spirula.common.http.IncomingRequest;
+import io.spirula.common.http.message.Response;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.xml.ErrorDocument;
+import java.util.concurrent.CompletableFuture;
+
+/** Connects a handler of the gateway to the HTTP server, and gives the server's faults their S3 errors. */
+public record S3HttpService(HttpHandler handler) implements HttpService {
+    @Override
+    public CompletableFuture<Response> serve(IncomingRequest incoming) {
+        try {
+            CompletableFuture<Response> response = handler.handle(new Request(
+                    incoming.method(),
+                    UriEncoding.toAscii(incoming.path()),
+                    UriEncoding.toAscii(incoming.query()),
+                    incoming.headers(),
+                    incoming.body(),
+                    incoming.peer(),
+                    incoming.secure()));
+            String tenant = incoming.headers().get(Request.SENDER);
+            if (tenant != null) {
+                incoming.sender().assignTo(tenant);
+            }
+            return response;
+        } catch (S3Exception refusal) {
+            return CompletableFuture.completedFuture(ErrorDocument.of(refusal, ""));
+        }
+    }
+
+    @Override
+    public Response refusal(HttpFault fault) {
+        return ErrorDocument.of(bodyFailure(fault), "");
+    }
+
+    @Override
+    public S3Exception bodyFailure(HttpFault fault) {
+        return switch (fault) {
+            case MALFORMED_HEAD -> S3Error.BAD_REQUEST.exception();
+            case HEAD_TOO_LARGE -> S3Error.REQUEST_HEADER_SECTION_TOO_LARGE.exception();
+            case TOO_MANY_CONNECTIONS -> S3Error.SLOW_DOWN.exception("The gateway has too many connections.");
+            case MALFORMED_CHUNKS -> S3Error.INVALID_REQUEST.exception("The body's chunks are malformed.");
+            case SLOW_BODY -> S3Error.REQUEST_TIMEOUT.exception();
+            case INCOMPLETE_BODY -> S3Error.INCOMPLETE_BODY.exception();
+        };
+    }
+}
