@@ -77,7 +77,7 @@ public final class Authorizer {
             case Right.AdminFlag set -> identity.adminFlag(set.flag());
             case Right.OfEveryUser unused -> identity.only(Right.Only.SIGNED_BY_USER);
             case Right.ByLocalTool unused -> null;
-case Right.Only kind -> identity.only(kind);
+            case Right.Only kind -> identity.only(kind);
         };
     }
 

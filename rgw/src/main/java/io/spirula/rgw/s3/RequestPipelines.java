@@ -39,13 +39,13 @@ final class RequestPipelines {
                 response::addCorsHeaders);
         Pipeline operate = Pipeline.of(
                 List.of(
-                        response::keepAlive,
+                        response::keepAlive, // sends blanks during a long copy, so that the client waits
                         response::logAccess,
                         response::queueDownload,
                         operation::limitRate,
                         operation::checkBucket, // its zone, payer and owner
                         operation::prepare, // reads a document that policies depend on
-                        operation::handleRaces,
+                        operation::handleRaces, // starts over if the object is replaced meanwhile
                         operation::authorize),
                 operation::execute); // Its commit has the rights judged again.
         s3 = Pipeline.of(resolve, operate);

@@ -22,10 +22,10 @@ class SectionScannerTest {
                     .join();
         }
         UserThrottle slicing = new UserThrottle() {
-@Override
-public String user() {
-return "anna";
-}
+            @Override
+            public String user() {
+                return "anna";
+            }
 
             @Override
             @SuppressWarnings("unchecked") // A scan asks only for pages.

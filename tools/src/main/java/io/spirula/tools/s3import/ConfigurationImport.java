@@ -260,10 +260,14 @@ final class ConfigurationImport {
     private RequestContext request(Bucket bucket, String document) {
         Bytes body = Bytes.of(document);
         Request put = new Request("PUT", "/" + bucket.name(), "", new Headers(), ByteSource.of(body), "", false);
-        var authorization = new RequestAuthorization(new Authorizer(), new CallerResolver(context.gateway()), context.gateway().metadataRevision(), null);
-RequestContext call = new RequestContext(
+        var authorization = new RequestAuthorization(
+                new Authorizer(),
+                new CallerResolver(context.gateway()),
+                context.gateway().metadataRevision(),
+                null);
+        RequestContext call = new RequestContext(
                 context.gateway(),
-authorization,
+                authorization,
                 new AuthenticatedRequest(null, null, null, AuthType.ANONYMOUS, put, body.size(), new Headers()),
                 Caller.ANONYMOUS,
                 new BufferedBody(BufferedBody.newBudget(
@@ -274,10 +278,11 @@ authorization,
                 UserThrottle.NONE,
                 new RequestTarget(bucket.tenant(), bucket.name(), Bytes.EMPTY, null),
                 bucket,
-                null, new ArrayList<>());
-Right right = new Right.ByLocalTool("bucket import");
-authorization.declare(DeclaredRights.of(right));
-call.require(right);
-return call;
+                null,
+                new ArrayList<>());
+        Right right = new Right.ByLocalTool("bucket import");
+        authorization.declare(DeclaredRights.of(right));
+        call.require(right);
+        return call;
     }
 }

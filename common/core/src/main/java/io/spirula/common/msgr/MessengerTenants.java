@@ -64,7 +64,7 @@ final class MessengerTenants {
         this.options = options;
         this.ledger = ledger;
         scheduler = new TenantScheduler(reactor, ledger, SLICES, PRICES, () -> false);
-        handshakes = new EvictingLimit<>("handshakes", HANDSHAKE_BYTES_MAX, link -> true, ledger);
+        handshakes = new EvictingLimit<>("handshakes", HANDSHAKE_BYTES_MAX, 64 << 10, link -> true, ledger);
         SharedBudget.Rule rule = SharedBudget.Rule.guaranteed(keys::size);
         requestBytes = new SharedBudget("request memory", options.heldBytesMax(), rule, ledger);
         requests = new SharedBudget("requests in flight", options.heldMessagesMax(), rule, ledger);

@@ -24,6 +24,7 @@ public final class EvictingLimit<H> {
 
     private final String resource;
     private final long limit;
+    private final long modestShare;
     private final Predicate<H> isDispensable;
     private final ThrottleLedger ledger;
     private final Map<String, Share<H>> byTenant = new LinkedHashMap<>();
@@ -47,11 +48,15 @@ public final class EvictingLimit<H> {
      * Creates a limit for all tenants together.
      *
      * @param resource the limit's name for the operator
+     * @param modestShare the amount that an ordinary client needs. Shares up to it count as equal, so that a crowd of
+     *     small tenants cannot make that client the largest one
      * @param isDispensable tests whether the eviction of a holder would waste no work; must not block
      */
-    public EvictingLimit(String resource, long limit, Predicate<H> isDispensable, ThrottleLedger ledger) {
+    public EvictingLimit(
+            String resource, long limit, long modestShare, Predicate<H> isDispensable, ThrottleLedger ledger) {
         this.resource = resource;
         this.limit = limit;
+        this.modestShare = modestShare;
         this.isDispensable = isDispensable;
         this.ledger = ledger;
     }
@@ -85,7 +90,7 @@ public final class EvictingLimit<H> {
     private H chooseVictim(Share<H> own) {
         Share<H> largest = Collections.max(byTenant.values(), Comparator.comparingLong(share -> share.used));
         return byTenant.values().stream()
-                .filter(share -> share.used == largest.used)
+                .filter(share -> share.used == largest.used || largest.used <= modestShare)
                 .flatMap(share -> share.holders.keySet().stream())
                 .limit(SEARCHED_MAX)
                 .filter(isDispensable)

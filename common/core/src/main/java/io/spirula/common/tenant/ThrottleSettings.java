@@ -19,7 +19,7 @@ record ThrottleSettings(double factor, Set<String> exempt) {
     static ThrottleSettings of(Config config) {
         return new ThrottleSettings(
                 config.get(TENANT_THROTTLE_FACTOR),
-                Set.copyOf(List.of(config.get(TENANT_THROTTLE_EXEMPT).split("[,;\\s]+"))));
+                Set.copyOf(List.of(config.get(TENANT_THROTTLE_EXEMPT).strip().split("\\s*,\\s*"))));
     }
 
     boolean appliesTo(String tenant) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class EvictingLimitTest {
     private final ThrottleLedger ledger = new ThrottleLedger(new ManualReactor().clock());
     private final EvictingLimit<String> limit =
-            new EvictingLimit<>("connections", 4, name -> name.startsWith("idle"), ledger);
+            new EvictingLimit<>("connections", 4, 2, name -> name.startsWith("idle"), ledger);
 
     private List<String> admit(String name, String address) {
         return limit.hold(name, AddressTenants.beforeRequest(address), 1);
@@ -62,5 +62,15 @@ class EvictingLimitTest {
         assertThat(limit.hold("large", "a", 3)).containsExactly("idle1", "idle2");
         assertThat(limit.hold("large", "a", 5)).containsExactly("idle3", "large");
         assertThat(limit.hold("next", "a", 4)).isEmpty();
+    }
+
+    @Test
+    void aCrowdOfIdleStrangersYieldsToAModestNewcomer() {
+        for (int i = 0; i < 4; i++) {
+            admit("idle" + i, "192.0.2." + i);
+        }
+        assertThat(admit("idle and new", "192.0.2.9")).containsExactly("idle0");
+        assertThat(admit("second", "192.0.2.9")).containsExactly("idle1");
+        assertThat(admit("third", "192.0.2.9")).containsExactly("idle and new");
     }
 }

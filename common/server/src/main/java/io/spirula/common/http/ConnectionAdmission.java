@@ -3,6 +3,7 @@ package io.spirula.common.http;
 import io.netty.channel.Channel;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.tenant.AddressTenants;
 import io.spirula.common.tenant.EvictingLimit;
 import io.spirula.common.tenant.ThrottleLedger;
@@ -26,6 +27,9 @@ public final class ConnectionAdmission {
     /** The time in which an evicted connection has to finish or to send its request. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
+    /** The most connections that a browser opens at once. */
+    private static final int BROWSER_CONNECTIONS = 8;
+
     private final HttpServer.Limits limits;
     private final EvictingLimit<Channel> shares;
     private final EvictingLimit<Channel> heads;
@@ -41,8 +45,9 @@ public final class ConnectionAdmission {
     public ConnectionAdmission(HttpServer.Limits limits, Clock clock, ThrottleLedger ledger) {
         this.limits = limits;
         warnings = new LogRateLimiter(clock, 1);
-        shares = new EvictingLimit<>("connections", limits.maxConnections(), this::isUnused, ledger);
-        heads = new EvictingLimit<>("request headers", limits.headBytes(), channel -> true, ledger);
+        shares = new EvictingLimit<>(
+                "connections", limits.maxConnections(), BROWSER_CONNECTIONS, this::isUnused, ledger);
+        heads = new EvictingLimit<>("request headers", limits.headBytes(), 256 << 10, channel -> true, ledger);
         finishing = new Semaphore(Math.ceilDiv(limits.maxConnections(), 8));
         refusing = new Semaphore(Math.ceilDiv(limits.maxConnections(), 8));
     }
@@ -128,6 +133,12 @@ public final class ConnectionAdmission {
             @Override
             public void disconnect() {
                 NettyChannels.close(channel);
+            }
+
+            @Override
+            public Reactor.Timer disconnectAfter(Duration delay) {
+                Future<?> timer = channel.eventLoop().schedule(this::disconnect, delay.toNanos(), TimeUnit.NANOSECONDS);
+                return () -> timer.cancel(false);
             }
         };
     }

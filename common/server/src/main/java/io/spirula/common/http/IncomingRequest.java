@@ -1,7 +1,9 @@
 package io.spirula.common.http;
 
+import io.spirula.common.env.Reactor;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.stream.ByteSource;
+import java.time.Duration;
 
 /**
  * A request whose head has arrived.
@@ -29,5 +31,8 @@ public record IncomingRequest(
 
         /** Closes the connection without a response. */
         void disconnect();
+
+        /** Closes the connection after a delay, unless the timer is cancelled. */
+        Reactor.Timer disconnectAfter(Duration delay);
     }
 }

@@ -2,7 +2,6 @@ package io.spirula.common.http;
 
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -10,8 +9,8 @@ import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.net.ProtocolException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,39 +28,35 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
     private static final int MAX_METHOD_CHARS = 16;
 
     /** The number of headers and trailers of the current request. */
-    private final AtomicInteger headerCount;
+    private int headerCount;
+
+    private int lengthCount;
 
     StrictRequestDecoder() {
-        this(new AtomicInteger());
-    }
-
-    private StrictRequestDecoder(AtomicInteger headerCount) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(MAX_HEAD_BYTES)
                 .setMaxHeaderSize(MAX_HEAD_BYTES)
                 .setMaxChunkSize(MAX_CHUNK_BYTES)
-                .setStrictLineParsing(true)
-                .setHeadersFactory(counting(DefaultHttpHeadersFactory.headersFactory(), headerCount))
-                .setTrailersFactory(counting(DefaultHttpHeadersFactory.trailersFactory(), headerCount)));
-        this.headerCount = headerCount;
+                .setStrictLineParsing(true));
     }
 
-    /**
-     * Returns a header factory that counts headers as they are parsed and rejects a request with too many. The limit on
-     * their size is not enough, because a parsed header takes far more memory than its text.
-     */
-    private static DefaultHttpHeadersFactory counting(DefaultHttpHeadersFactory factory, AtomicInteger count) {
-        return factory.withNameValidator(name -> {
-            if (count.incrementAndGet() > MAX_HEADERS) {
-                throw new TooLongFrameException("too many headers");
-            }
-            factory.getNameValidator().validateName(name);
-        });
+    /** Counts headers as they are parsed, because a parsed header takes far more memory than its text. */
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        AsciiString name = super.splitHeaderName(line, start, length);
+        if (++headerCount > MAX_HEADERS) {
+            throw new TooLongFrameException("too many headers");
+        }
+        if (HttpHeaderNames.CONTENT_LENGTH.contentEqualsIgnoreCase(name) && ++lengthCount > 1) {
+            throw new IllegalArgumentException("more than one Content-Length");
+        }
+        return name;
     }
 
     @Override
     protected HttpMessage createMessage(String[] initialLine) throws Exception {
-        headerCount.set(0);
+        headerCount = 0;
+        lengthCount = 0;
         // Some clients of S3 do not escape characters beyond ASCII in the target.
         if (initialLine[0].length() > MAX_METHOD_CHARS
                 || !consistsOf(initialLine[0], 'A', 'Z')
@@ -101,7 +96,7 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
             return false; // A draft of WebSocket implies a body by this header.
         }
         if (!headers.contains(HttpHeaderNames.TRANSFER_ENCODING)) {
-            return headers.getAll(HttpHeaderNames.CONTENT_LENGTH).size() <= 1;
+            return true;
         }
         return head.protocolVersion().equals(HttpVersion.HTTP_1_1)
                 && String.join(",", headers.getAll(HttpHeaderNames.TRANSFER_ENCODING))

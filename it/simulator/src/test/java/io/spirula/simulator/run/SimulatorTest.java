@@ -262,4 +262,11 @@ class SimulatorTest {
                     "seed " + seed + ": " + e.getMessage() + "\nreplay: " + Simulate.replay(seed, settings), e);
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client.tenant", "anna"})
+    @Tag(Tier.CI)
+    void theClusterAndTheGatewayPauseTenants(String tenant) {
+        runUntilLogged("throttling " + tenant, 3, "--gateways 1");
+    }
 }

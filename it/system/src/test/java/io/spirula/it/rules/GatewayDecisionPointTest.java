@@ -56,7 +56,7 @@ class GatewayDecisionPointTest {
 
     @Test
     void onlyRoutingTablesDeclareRights() {
-assertThat(usersOf("ByLocalTool.<init>")).isEmpty();
+        assertThat(usersOf("ByLocalTool.<init>")).isEmpty();
         assertThat(usersOf("RequestAuthorization.declare"))
                 .containsOnly(
                         "s3.ContextStages",

@@ -46,12 +46,13 @@ public final class BlockingHttpPort implements AutoCloseable {
 
     private final NettyReactor reactor = NettyReactor.start("http");
     private final ExecutorService handlerThreads = Executors.newVirtualThreadPerTaskExecutor();
+    private final BlockingHttpService service;
     private final HttpServer server;
     private final InetSocketAddress address;
 
     private BlockingHttpPort(InetSocketAddress wanted, @Nullable ServerTls tls, ThrottleLedger ledger, Handler handler)
             throws IOException {
-        var service = new BlockingHttpService(handler, this::onReactor, handlerThreads, ledger);
+        service = new BlockingHttpService(handler, this::onReactor, handlerThreads, ledger);
         var admission = new ConnectionAdmission(LIMITS, reactor.clock(), ledger);
         try {
             server =
@@ -122,5 +123,6 @@ public final class BlockingHttpPort implements AutoCloseable {
             LOG.warn("the reactor of an HTTP port has not stopped within {} s", CLOSE_TIMEOUT.toSeconds());
         }
         handlerThreads.shutdownNow();
+        service.close();
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.common.admin.http;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.LogRateLimiter;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.http.HttpFault;
 import io.spirula.common.http.HttpService;
 import io.spirula.common.http.IncomingRequest;
@@ -25,8 +26,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,14 +49,25 @@ final class BlockingHttpService implements HttpService {
     private final Executor reactor;
     private final Executor threads;
     private final SharedBudget slots;
-    private final EvictingLimit<Exchange> bodies;
+    private final EvictingLimit<Exchange> arriving;
+    private final EvictingLimit<Exchange> leaving;
+
+    /** The streamed bodies of the responses that are being sent. */
+    private final Set<InputStream> streams = ConcurrentHashMap.newKeySet();
 
     BlockingHttpService(BlockingHttpPort.Handler handler, Executor reactor, Executor threads, ThrottleLedger ledger) {
         this.handler = handler;
         this.reactor = reactor;
         this.threads = threads;
         slots = new SharedBudget("requests in flight", MAX_REQUESTS, SharedBudget.Rule.PROPORTIONAL, ledger);
-        bodies = new EvictingLimit<>("buffers", MAX_REQUESTS / 2L * MAX_BODY_BYTES, exchange -> true, ledger);
+        arriving = new EvictingLimit<>("buffers", 16L * MAX_BODY_BYTES, MAX_BODY_BYTES, exchange -> true, ledger);
+        leaving = new EvictingLimit<>(
+                "unread replies", (long) MAX_REQUESTS * MAX_BODY_BYTES, 4L * MAX_BODY_BYTES, exchange -> true, ledger);
+    }
+
+    /** Closes the bodies of unfinished responses, after the reactor has stopped. */
+    void close() {
+        streams.forEach(InputStreamSource::close);
     }
 
     @Override
@@ -106,9 +120,14 @@ final class BlockingHttpService implements HttpService {
                 return callHandler(Bytes.EMPTY);
             }
             checkSize(Long.parseLong(request.headers().get("content-length", "0")));
+            Reactor.Timer deadline = request.sender().disconnectAfter(RECEIVE_TIMEOUT);
             return ByteAccumulator.all(request.body(), size -> {
                         checkSize(size);
-                        hold(size);
+                        hold(arriving, size);
+                    })
+                    .whenComplete((body, error) -> {
+                        deadline.cancel();
+                        arriving.release(this);
                     })
                     .thenCompose(this::callHandler);
         }
@@ -130,7 +149,7 @@ final class BlockingHttpService implements HttpService {
         }
 
         /** Charges a body. A response may be larger than the limit, so only the number of large ones is bounded. */
-        private void hold(int bytes) {
+        private void hold(EvictingLimit<Exchange> bodies, int bytes) {
             if (bytes > 0) {
                 bodies.hold(this, tenant, Math.min(bytes, MAX_BODY_BYTES))
                         .forEach(evicted -> evicted.request.sender().disconnect());
@@ -152,7 +171,6 @@ final class BlockingHttpService implements HttpService {
 
         /** Runs the handler. It keeps its slot if the client leaves, so clients that leave cannot start more. */
         private CompletableFuture<HttpServerResponse> callHandler(Bytes body) {
-            bodies.release(this);
             SharedBudget.Account account = slots.accountOf(tenant);
             if (!account.admits(1)) {
                 throw new ApiError(503, "unavailable", "too many requests at a time");
@@ -185,19 +203,23 @@ final class BlockingHttpService implements HttpService {
             response.headers().forEach(headers::add);
             InputStream stream = response.stream();
             if (stream != null) {
-                ByteSource body = new InputStreamSource(stream, new ReactorLink(reactor, threads), this::release);
+                streams.add(stream);
+                ByteSource body = new InputStreamSource(stream, new ReactorLink(reactor, threads), () -> {
+                    streams.remove(stream);
+                    release();
+                });
                 return new Response(
                         response.status(), headers, body, Long.parseLong(headers.get("content-length", "-1")));
             }
             release();
-            hold(response.body().length);
+            hold(leaving, response.body().length);
             ByteSource body =
                     new InputStreamSource(new ByteArrayInputStream(response.body()), ReactorLink.NONE, this::release);
             return new Response(response.status(), headers.remove("content-length"), body, response.body().length);
         }
 
         private void release() {
-            bodies.release(this);
+            leaving.release(this);
             if (slot != null) {
                 slot.release();
                 slot = null;

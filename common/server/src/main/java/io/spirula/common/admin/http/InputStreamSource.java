@@ -37,12 +37,14 @@ record InputStreamSource(InputStream stream, ReactorLink reader, Runnable onClos
     @Override
     public void close() {
         onClose.run();
-        reader.execute(() -> {
-            try {
-                stream.close();
-            } catch (IOException e) {
-                LOG.warn("cannot close the body of a response: {}", e.getMessage());
-            }
-        });
+        reader.execute(() -> close(stream));
+    }
+
+    static void close(InputStream body) {
+        try {
+            body.close();
+        } catch (IOException e) {
+            LOG.warn("cannot close the body of a response: {}", e.getMessage());
+        }
     }
 }

@@ -100,10 +100,11 @@ class BlockingHttpServiceTest {
     }
 
     @Test
-    void aBodyMayPauseFor30Seconds() {
+    void aBodyHasAnother30Seconds() {
         assertThat(isOpenAfter(29)).isTrue();
         send(channel, "PUT / HTTP/1.1|Content-Length: 3||a");
         assertThat(isOpenAfter(29)).isTrue();
+        send(channel, "b");
         assertThat(isOpenAfter(1)).isFalse();
     }
 
@@ -115,7 +116,7 @@ class BlockingHttpServiceTest {
 
     @Test
     void theOldestUnfinishedBodiesGiveWay() {
-        var all = sendOnNewConnections(35, "PUT / HTTP/1.1|Content-Length: 1000001||" + "a".repeat(1_000_000));
+        var all = sendOnNewConnections(18, "PUT / HTTP/1.1|Content-Length: 1000001||" + "a".repeat(1_000_000));
         assertThat(all).filteredOn(one -> !one.isOpen()).isEqualTo(all.subList(0, 2));
     }
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +109,18 @@ class StreamedBodyTest {
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
                     .endsWith("\r\n\r\n1\r\na\r\n");
         }
+    }
+
+    @Test
+    void aDownloadThatWaitsForItsSourceIsClosedWithThePort() throws Exception {
+        CountDownLatch reading = new CountDownLatch(1);
+        CountDownLatch closed = new CountDownLatch(1);
+        try (BlockingHttpPort server =
+                serving(new BodyPipe(Duration.ofHours(1), reading::countDown, closed::countDown))) {
+            get(server).close();
+            assertThat(reading.await(1, TimeUnit.MINUTES)).isTrue();
+        }
+        assertThat(closed.await(1, TimeUnit.MINUTES)).isTrue();
     }
 
     private static BlockingHttpPort serving(InputStream body) throws IOException {
