@@ -16,6 +16,7 @@ import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.mgr.volumes.client.MdsClient;
 import io.spirula.mon.fs.FsLookup;
+import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,7 +44,7 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
         }
         return switch (target.service()) {
             case "mon" -> id.isEmpty() ? rados.monCommand(json, input) : rados.tellMonitor(id, json, input);
-            case "mgr" -> rados.mgrCommand(json, input);
+            case "mgr" -> id.isEmpty() ? rados.mgrCommand(json, input) : tellManager(target, json, input);
             case "osd" ->
                 LongRunningCommands.OF_OSD.contains(prefix)
                         ? tellOsdPatiently(Integer.parseInt(id), json, input)
@@ -121,4 +122,11 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
         }
         return each;
     }
+
+private CommandResult tellManager(CommandTarget target, String json, Bytes input) {
+if (!target.equals(CommandTarget.MANAGER_PROCESS) && !query("mgr stat").path("active_name").asText().equals(target.id())) {
+throw new CommandFailed(Errno.ENXIO, "Error ENXIO: " + target + " is not the active manager");
+}
+return rados.tellManager(json, input);
+}
 }

@@ -14,6 +14,9 @@ record CommandTarget(String service, String id) {
     static final CommandTarget MONITORS = new CommandTarget("mon", "");
     static final CommandTarget MANAGER = new CommandTarget("mgr", "");
 
+/** The active manager itself, as opposed to its modules. */
+static final CommandTarget MANAGER_PROCESS = new CommandTarget("mgr", "(active)");
+
     /**
      * Returns the daemon or PG that a command line addresses, judging by its words alone.
      *
@@ -46,7 +49,7 @@ record CommandTarget(String service, String id) {
         }
         return switch (service) {
             case "mon", "osd", "mds" -> new CommandTarget(service, id);
-            case "mgr" -> MANAGER;
+            case "mgr" -> id.isEmpty() || id.equals("*") ? MANAGER_PROCESS : new CommandTarget(service, id);
             default -> throw new CommandFailed("error handling command target: unknown type " + service);
         };
     }

@@ -129,7 +129,7 @@ public final class ThrottleLedger {
     private void log(Cause cause, Row row) {
         lines.log(
                 cause,
-                LOG::info,
+                LOG::warn,
                 () -> "throttling " + cause.tenant + " for its " + cause.reason + ": "
                         + cause.effect.label() + " " + (row.count == 1 ? "once" : row.count + " times")
                         + (row.pausedNanos > 0

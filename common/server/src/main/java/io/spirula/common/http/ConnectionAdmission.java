@@ -1,6 +1,7 @@
 package io.spirula.common.http;
 
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
@@ -29,6 +30,8 @@ public final class ConnectionAdmission {
 
     /** The most connections that a browser opens at once. */
     private static final int BROWSER_CONNECTIONS = 8;
+
+private static final AttributeKey<Boolean> AWAITS_CLIENT = AttributeKey.valueOf(ConnectionAdmission.class, "awaitsClient");
 
     private final HttpServer.Limits limits;
     private final EvictingLimit<Channel> shares;
@@ -75,7 +78,7 @@ public final class ConnectionAdmission {
             open.decrementAndGet();
         });
         for (Channel victim : evicted) {
-            countEviction();
+            countEviction(channel);
             if (victim.eventLoop().inEventLoop()) {
                 evict(victim);
             } else {
@@ -89,12 +92,12 @@ public final class ConnectionAdmission {
         return heads;
     }
 
-    private synchronized void countEviction() {
+    private synchronized void countEviction(Channel newest) {
         evictions++;
         warnings.log(
                 this,
                 LOG::warn,
-                () -> "all " + limits.maxConnections() + " connections are in use, and " + evictions
+                () -> "all " + limits.maxConnections() + " connections are in use at " + newest.localAddress() + ", and " + evictions
                         + " have been ended or refused so far; for S3, more heap and more open files raise the limit");
     }
 
@@ -138,7 +141,11 @@ public final class ConnectionAdmission {
             @Override
             public Reactor.Timer disconnectAfter(Duration delay) {
                 Future<?> timer = channel.eventLoop().schedule(this::disconnect, delay.toNanos(), TimeUnit.NANOSECONDS);
-                return () -> timer.cancel(false);
+                channel.attr(AWAITS_CLIENT).set(true);
+return () -> {
+channel.attr(AWAITS_CLIENT).set(false);
+timer.cancel(false);
+};
             }
         };
     }
@@ -151,7 +158,8 @@ public final class ConnectionAdmission {
         HttpConnection connection = connectionOf(channel);
         long now = channel.eventLoop().ticker().nanoTime();
         return connection == null
-                || connection.isIdleSince(now - limits.unusedAfter().toNanos())
+                || Boolean.TRUE.equals(channel.attr(AWAITS_CLIENT).get())
+|| connection.isIdleSince(now - limits.unusedAfter().toNanos())
                 || connection.isStarvedSince(now - GRACE.toNanos());
     }
 }

@@ -11,9 +11,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseEncoder;
@@ -359,7 +357,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
         unusedSinceNanos = null;
         HttpFault fault = StrictRequestDecoder.faultOf(request);
         if (fault != null) {
-            refuse(context, fault);
+            refuse(context, request, fault);
             return;
         }
         RequestBody source = new RequestBody(context, HttpUtil.is100ContinueExpected(request));
@@ -466,15 +464,14 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Answers a request whose end is not known, and discards everything that follows it on the connection. */
-    private void refuse(ChannelHandlerContext context, HttpFault fault) {
+    private void refuse(ChannelHandlerContext context, HttpRequest request, HttpFault fault) {
         isRefused = true;
         unusedSinceNanos = context.executor().ticker().nanoTime();
         context.pipeline().addFirst(new SimpleChannelInboundHandler<ByteBuf>() {
             @Override
             protected void channelRead0(ChannelHandlerContext first, ByteBuf discarded) {}
         });
-        HttpRequest unknown = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
-        Futures.whenDone(new ResponseWriter(context, unknown).send(service.refusal(fault), false), (x, failure) -> {
+        Futures.whenDone(new ResponseWriter(context, request).send(service.refusal(fault), false), (x, failure) -> {
             SslHandler tls = context.pipeline().get(SslHandler.class);
             if (tls != null) {
                 var unusedFuture = tls.closeOutbound(); // The timeout closes the connection in any case.
