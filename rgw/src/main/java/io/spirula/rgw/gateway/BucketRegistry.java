@@ -71,7 +71,9 @@ public final class BucketRegistry {
 
     /** Returns a bucket, or null if there is none. */
     public CompletableFuture<@Nullable Bucket> find(String tenant, String name) {
-        return table.find(ROW, cell(tenant, name), value -> Bucket.CODEC.fromBytes(value));
+        // "a/b:c" and "a:b/c" have the same cell. Under its other name, a bucket would match the wrong policies.
+        return table.find(ROW, cell(tenant, name), value -> Bucket.CODEC.fromBytes(value))
+                .thenApply(found -> found != null && found.tenant().equals(tenant) ? found : null);
     }
 
     /**

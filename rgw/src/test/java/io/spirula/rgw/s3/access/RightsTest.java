@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
+import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.s3.S3Fixture;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -284,5 +285,22 @@ class RightsTest {
         assertThat(s3.send("PUT", "/plain", enforced).code()).isEqualTo("BucketAlreadyOwnedByYou");
         assertThat(s3.send("PUT", "/enforced", enforced).status()).isEqualTo(200);
         assertThat(s3.send("PUT", "/enforced").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aSlashInATenantGivesItsBucketsNoSecondName() {
+        S3Fixture fixture = new S3Fixture();
+        User owner =
+                new User("org/team$carol", "Carol").withKey(new User.AccessKey("carol", "secret-of-carol", "", true));
+        fixture.gateway.users().replace(null, owner).join();
+        fixture.sendAs("carol", "PUT", "/files", "");
+        fixture.sendAs("carol", "PUT", "/files/a", "secret", "x-amz-acl", "public-read");
+        fixture.sendAs("carol", "PUT", "/files?policy", """
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Principal": "*",
+                  "Action": "s3:GetObject", "Resource": "arn:aws:s3:::files/*"}]}""");
+        assertThat(fixture.sendAs("", "GET", "/org%2Fteam:files/a", "").status())
+                .isEqualTo(403);
+        assertThat(fixture.sendAs("", "GET", "/org:team%2Ffiles/a", "").status())
+                .isEqualTo(404);
     }
 }
