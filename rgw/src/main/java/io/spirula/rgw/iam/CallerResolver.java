@@ -12,8 +12,10 @@ import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -33,16 +35,20 @@ public final class CallerResolver {
     private final SessionTokens sessions;
     private final PolicyCache cache;
 
+    /** The caller that is being loaded again. Its parsed policies are reused, even if the cache has evicted them. */
+    private final Caller previous;
+
     public CallerResolver(GatewayStorageLayer gateway) {
-        this(gateway, new PolicyCache());
+        this(gateway, new PolicyCache(), Caller.ANONYMOUS);
     }
 
     /** Returns the resolver for a further reactor of this gateway, with the same cache of policies. */
     public CallerResolver onReactor(GatewayStorageLayer layer) {
-        return new CallerResolver(layer, cache);
+        return new CallerResolver(layer, cache, Caller.ANONYMOUS);
     }
 
-    private CallerResolver(GatewayStorageLayer gateway, PolicyCache cache) {
+    private CallerResolver(GatewayStorageLayer gateway, PolicyCache cache, Caller previous) {
+        this.previous = previous;
         this.cache = cache;
         this.gateway = gateway;
         this.sessions = new SessionTokens(gateway);
@@ -65,14 +71,15 @@ public final class CallerResolver {
         if (before == null) {
             return CompletableFuture.completedFuture(known);
         }
+        CallerResolver again = new CallerResolver(gateway, cache, known);
         return user(before.id()).thenCompose(user -> {
             StsSession session = known.session();
             if (session != null) {
-                return ofSession(user, session, pace);
+                return again.ofSession(user, session, pace);
             }
             String key = Objects.requireNonNull(sender.accessKey());
             S3Error.INVALID_ACCESS_KEY_ID.throwUnless(Objects.equals(before.key(key), user.key(key)));
-            return ofKey(user, key, pace);
+            return again.ofKey(user, key, pace);
         });
     }
 
@@ -191,11 +198,17 @@ public final class CallerResolver {
         if (policies.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
+        Map<String, PolicyDocument> parsed = new HashMap<>();
+        if (Objects.equals(tenant, previous.policyTenant())) {
+            previous.requester().policies().forEach(policy -> parsed.put(policy.text(), policy));
+            previous.requester().sessionPolicies().forEach(policy -> parsed.put(policy.text(), policy));
+        }
         Predicate<String> isArn = text -> text.startsWith("arn:");
         return new ManagedPolicyLookup(IamEntityRegistry.policies(gateway).paced(pace))
                 .documents(policies.stream().filter(isArn).toList())
                 .thenApply(managed -> Stream.concat(policies.stream().filter(isArn.negate()), managed.stream())
-                        .map(text -> cache.ofPrincipal(text, tenant))
+                        .map(text ->
+                                Objects.requireNonNullElseGet(parsed.get(text), () -> cache.ofPrincipal(text, tenant)))
                         .toList());
     }
 

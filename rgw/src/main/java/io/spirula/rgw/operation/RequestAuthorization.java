@@ -114,11 +114,12 @@ public final class RequestAuthorization {
 
     /** Passes the caller with its present keys and policies to a step. Fails if its credentials have been revoked. */
     <T> CompletableFuture<T> withCurrentCaller(RequestContext call, Function<Caller, CompletableFuture<T>> step) {
+        Caller known = reloaded == null ? call.caller() : reloaded;
         long revision = call.gateway().metadataRevision();
         if (revision == callerRevision && revision != CachedTable.UNKNOWN_REVISION) {
-            return step.apply(reloaded == null ? call.caller() : reloaded);
+            return step.apply(known);
         }
-        return callers.findAgain(call.sender(), call.caller(), call.pace()).thenCompose(caller -> {
+        return callers.findAgain(call.sender(), known, call.pace()).thenCompose(caller -> {
             reloaded = caller;
             callerRevision = revision;
             return step.apply(caller);

@@ -3,11 +3,16 @@ package io.spirula.rgw.iam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.ByteSource;
+import io.spirula.rgw.auth.AuthType;
+import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.message.Request;
 import io.spirula.rgw.s3.S3Fixture;
+import io.spirula.rgw.stream.UserThrottle;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -172,5 +177,35 @@ class LateRevocationTest {
 
         assertThat(s3.sendAs("bob", "PUT", "/copies/late", "", source).code()).isEqualTo("AccessDenied");
         assertThat(s3.sendAs("bob", "GET", "/copies/late", "").code()).isEqualTo("NoSuchKey");
+    }
+
+    @Test
+    void anUnchangedCallerKeepsItsParsedPoliciesAfterTheirEviction() {
+        User alice = s3.gateway.users().update("alice", DENY_ALL::storedIn).join();
+        Request request = new Request("PUT", "/bucket/a", "", new Headers(), ByteSource.EMPTY, "", false);
+        var sender = new AuthenticatedRequest("alice", "alice", null, AuthType.HEADER_V4, request, 0, new Headers());
+        Caller known = new CallerResolver(s3.gateway)
+                .find(sender, alice, UserThrottle.NONE)
+                .join();
+        CallerResolver withEmptyCache = new CallerResolver(s3.gateway);
+        assertThat(withEmptyCache.findAgain(sender, known, UserThrottle.NONE).join())
+                .isEqualTo(known);
+    }
+
+    @Test
+    void aMemberCanDeleteItsOwnKey() {
+        String ann = iam.member("root1", "ann");
+        iam.run(
+                "root1",
+                "PutUserPolicy",
+                "UserName",
+                "ann",
+                "PolicyName",
+                "p",
+                "PolicyDocument",
+                IamFixture.policy("Allow", "iam:*", "*"));
+        String form = "Action=DeleteAccessKey&AccessKeyId=" + ann;
+        assertThat(s3.sendAs(ann, "POST", "/", form).status()).isEqualTo(200);
+        assertThat(s3.sendAs(ann, "POST", "/", form).status()).isEqualTo(403);
     }
 }
