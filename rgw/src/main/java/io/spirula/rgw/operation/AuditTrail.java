@@ -11,9 +11,16 @@ import java.util.TreeMap;
 
 /** The access decisions of one request and the names that it concerns, for the ops log. Its size is bounded. */
 public final class AuditTrail {
-    /** The limit for all decisions. It fits a DeleteObjects with 1,000 keys whose ARNs have 180 characters. */
-    private static final int DECISIONS_CHARS_MAX = 256 << 10;
+    /** The longest ARN, with its version ID, of a short decision. */
+    private static final int SHORT_NAME_CHARS_MAX = 256;
 
+    /** Suffices for a DeleteObjects that asks for two actions on each of 1,000 keys. */
+    private static final int SHORT_DECISIONS_MAX = 2048;
+
+    /** Long decisions have a limit of their own, so that a client cannot hide its deletions behind a few long keys. */
+    private static final int LONG_DECISIONS_CHARS_MAX = 256 << 10;
+
+    private static final int JSON_CHARS_PER_ESCAPE = 6;
     private static final int JSON_CHARS_PER_DECISION = 64;
     private static final int TEXT_CHARS_MAX = 2048;
 
@@ -22,7 +29,8 @@ public final class AuditTrail {
     private final Set<Decision> decisions = new LinkedHashSet<>();
     private final Map<String, String> details = new TreeMap<>();
     private String action = "";
-    private int chars;
+    private int shortDecisions;
+    private int longChars;
     private int omitted;
 
     void declared(DeclaredRights rights) {
@@ -41,27 +49,35 @@ public final class AuditTrail {
                 cut(isOnTarget ? call.target().arn().toString() : Objects.toString(resource, "*")),
                 isOnTarget ? cut(Objects.toString(call.versionId(), "")) : "",
                 allowed);
-        int size = JSON_CHARS_PER_DECISION
-                + decision.action.length()
-                + decision.resource.length()
-                + decision.versionId.length();
         if (decisions.contains(decision)) {
             return;
         }
-        if (chars + size > DECISIONS_CHARS_MAX) {
-            omitted++;
-        } else {
+        int nameChars = escapedLength(decision.resource) + escapedLength(decision.versionId);
+        int size = JSON_CHARS_PER_DECISION + decision.action.length() + nameChars;
+        if (nameChars <= SHORT_NAME_CHARS_MAX && shortDecisions < SHORT_DECISIONS_MAX) {
+            shortDecisions++;
             decisions.add(decision);
-            chars += size;
+        } else if (longChars + size <= LONG_DECISIONS_CHARS_MAX) {
+            longChars += size;
+            decisions.add(decision);
+        } else {
+            omitted++;
         }
+    }
+
+    /** Returns an upper bound for the length of a text in JSON. */
+    private static int escapedLength(String text) {
+        return text.chars()
+                .map(c -> Character.isISOControl(c) || c == '"' || c == '\\' ? JSON_CHARS_PER_ESCAPE : 1)
+                .sum();
     }
 
     void detail(String name, String value) {
         details.put(name, cut(value));
     }
 
-    /** Adds the trail's fields to an open JSON object. */
-    public void write(Formatter line) {
+    /** Adds the trail's fields to an open JSON object, and frees the decisions. */
+    public void drainTo(Formatter line) {
         line.put("action", action).openArray("authorizations");
         for (Decision decision : decisions) {
             line.openObject("authorization").put("action", decision.action).put("resource", decision.resource);
@@ -70,6 +86,7 @@ public final class AuditTrail {
             }
             line.put("allowed", decision.allowed).close();
         }
+        decisions.clear();
         line.close().put("authorizations_omitted", omitted).openObject("details");
         details.forEach(line::put);
         line.close();

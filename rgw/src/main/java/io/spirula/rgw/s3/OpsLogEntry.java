@@ -100,13 +100,11 @@ final class OpsLogEntry {
                 .put("object", cut(object))
                 .put("uri", cut(request.method() + " " + request.path() + query()))
                 .put("http_status", Integer.toString(response.status()))
-                .put("error_code", errorCode)
-                .put("error_reason", cut(errorReason))
                 .put("user_agent", cut(request.headers().get("user-agent", "")))
                 .put("referrer", cut(request.headers().get("referer", "").split("\\?", 2)[0]))
                 .put("trans_id", request.headers().get(NotificationEventResolver.REQUEST_ID, ""))
                 .put("bytes_received", receivedBytes);
-        audit.write(line);
+
         LoggedBody body = new LoggedBody(response, line);
         if (response.body() == ByteSource.EMPTY) {
             body.write();
@@ -128,13 +126,15 @@ final class OpsLogEntry {
 
     private final class LoggedBody implements ByteSource {
         private final Response response;
-        private final Formatter line;
+
+        /** Null once it is written: no budget covers it while the client delays the rest of the response. */
+        private @Nullable Formatter unwritten;
+
         private long sentBytes;
-        private boolean isWritten;
 
         LoggedBody(Response response, Formatter line) {
             this.response = response;
-            this.line = line;
+            this.unwritten = line;
         }
 
         @Override
@@ -154,8 +154,11 @@ final class OpsLogEntry {
         }
 
         void write() {
-            if (!isWritten) {
-                isWritten = true;
+            Formatter line = unwritten;
+            if (line != null) {
+                unwritten = null;
+                // A keep-alive response begins before its operation commits or fails.
+                audit.drainTo(line.put("error_code", errorCode).put("error_reason", cut(errorReason)));
                 long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - sinceNanos);
                 log.accept(line.put("bytes_sent", sentBytes)
                         .put("total_time", millis)

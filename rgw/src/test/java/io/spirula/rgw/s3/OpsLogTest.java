@@ -3,6 +3,7 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.http.message.Response;
 import io.spirula.common.json.Jackson;
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
 import io.spirula.rgw.admin.UserCaps;
@@ -13,12 +14,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OpsLogTest {
     private final List<String> lines = new ArrayList<>();
@@ -166,5 +169,39 @@ class OpsLogTest {
                 .hasSize(1001 - omitted)
                 .contains("s3:DeleteObject arn:aws:s3:::photos/" + prefix + "0 true");
         assertThat(lines.getLast().length()).isLessThan(260 << 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"k", "&#127;"})
+    void longKeysNeitherHideADeletionNorInflateTheLine(String character) throws IOException {
+        String padding = IntStream.range(0, 999)
+                .mapToObj(i -> "<Object><Key>" + character.repeat(i < 500 ? 900 : 1) + i + "</Key></Object>")
+                .collect(Collectors.joining());
+        s3.sendAs(
+                "alice",
+                "POST",
+                "/photos?delete",
+                "<Delete>" + padding + "<Object><Key>kitten</Key></Object></Delete>");
+        assertThat(lines.getLast().length()).isLessThan(320 << 10);
+        assertThat(decisions().getLast()).isEqualTo("s3:DeleteObject arn:aws:s3:::photos/kitten true");
+    }
+
+    @Test
+    void theLogHasTheDenialOfACopyWhoseResponseHasBegun() throws IOException {
+        s3.sendAs("alice", "PUT", "/photos/large", "x".repeat(100_000));
+        s3.slow.holdsChanges = true;
+        CompletableFuture<Response> copy =
+                s3.start("alice", "PUT", "/photos/copy", "", "x-amz-copy-source", "photos/large");
+        s3.reactor.advance(Duration.ofSeconds(21));
+        assertThat(copy).isDone();
+        new S3Fixture(s3).sendAs("alice", "PUT", "/photos?policy", """
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Principal": "*",
+                  "Action": "s3:PutObject", "Resource": "arn:aws:s3:::photos/*"}]}""");
+        s3.slow.holdsChanges = false;
+        s3.slow.release();
+        s3.reactor.advance(Duration.ZERO);
+        assertThat(S3Fixture.read(copy.join()).code()).isEqualTo("AccessDenied");
+        assertThat(last("error_code")).isEqualTo("AccessDenied");
+        assertThat(decisions()).endsWith("s3:PutObject arn:aws:s3:::photos/copy false");
     }
 }
