@@ -95,6 +95,7 @@ class GatewayConsoleTest {
                     + "\r\nContent-Length: " + body.length + "\r\n\r\n";
             socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
             socket.getOutputStream().write(body);
+            socket.shutdownOutput(); // Otherwise the server waits for the next request.
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -167,7 +167,12 @@ public final class S3Fixture {
         reactor.runUntil(Duration.ZERO, response::isDone);
         reactor.advance(Duration.ZERO); // Pages that are read ahead arrive.
 
-        return read(response.join());
+        Response begun = response.join();
+        ByteSource paced = begun.body().through(piece -> {
+            reactor.runUntil(Duration.ZERO, piece::isDone); // Among several users, each piece waits for its turn.
+            return piece;
+        });
+        return read(new Response(begun.status(), begun.headers(), paced, begun.length()));
     }
 
     /** Starts a request like that of {@link #sendAs}. */
