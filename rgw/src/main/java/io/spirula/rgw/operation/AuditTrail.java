@@ -38,9 +38,18 @@ public final class AuditTrail {
     }
 
     void decided(RequestContext call, Right right, boolean allowed) {
-        if (right.actionName().isEmpty()) {
+        if (right.actionName().isEmpty() && !allowed) {
+            detail(
+                    "denied_by",
+                    right instanceof Right.Only kind
+                            ? kind.name()
+                            : right.getClass().getSimpleName());
+        }
+        // A request for several keys has a decision for each of them, unless it may touch none.
+        if (right.actionName().isEmpty() || allowed && right instanceof Right.OnAnyKey) {
             return;
         }
+        detailIfSent(call, "x-amz-acl");
         Action asked = right.action();
         Arn resource = right.resource();
         boolean isOnTarget = resource == null && !call.target().isService();
@@ -70,6 +79,13 @@ public final class AuditTrail {
         return text.chars()
                 .map(c -> Character.isISOControl(c) || c == '"' || c == '\\' ? JSON_CHARS_PER_ESCAPE : 1)
                 .sum();
+    }
+
+    private void detailIfSent(RequestContext call, String header) {
+        String value = call.headers().get(header);
+        if (value != null) {
+            detail(header, value);
+        }
     }
 
     void detail(String name, String value) {

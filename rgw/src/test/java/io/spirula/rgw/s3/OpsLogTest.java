@@ -166,7 +166,7 @@ class OpsLogTest {
         int omitted = lastLine().path("authorizations_omitted").asInt();
         assertThat(omitted > 0).isEqualTo(omits);
         assertThat(decisions())
-                .hasSize(1001 - omitted)
+                .hasSize(1000 - omitted)
                 .contains("s3:DeleteObject arn:aws:s3:::photos/" + prefix + "0 true");
         assertThat(lines.getLast().length()).isLessThan(260 << 10);
     }
@@ -203,5 +203,13 @@ class OpsLogTest {
         assertThat(S3Fixture.read(copy.join()).code()).isEqualTo("AccessDenied");
         assertThat(last("error_code")).isEqualTo("AccessDenied");
         assertThat(decisions()).endsWith("s3:PutObject arn:aws:s3:::photos/copy false");
+    }
+
+    @Test
+    void theLogNamesACannedAclAndARefusalWithoutAnAction() throws IOException {
+        s3.send("PUT", "/photos/cat?acl", "x-amz-acl", "public-read");
+        assertThat(lastLine().at("/details/x-amz-acl").asText()).isEqualTo("public-read");
+        s3.sendAs("bob", "GET", "/photos/missing", "");
+        assertThat(lastLine().at("/details/denied_by").asText()).isEqualTo("MissingObject");
     }
 }

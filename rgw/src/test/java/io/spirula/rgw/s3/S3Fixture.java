@@ -1,5 +1,6 @@
 package io.spirula.rgw.s3;
 
+import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.http.message.Headers;
@@ -127,6 +128,8 @@ public final class S3Fixture {
         gateway = GatewayStorageLayer.open(slow, clock, new Random(seed), Duration.ZERO, ENCRYPTION)
                 .join();
         gateway.enableCache();
+        // The clock stands still, so no user may have to wait for another.
+        gateway.tenants().follow(Config.defaults().with(Map.of("tenant_throttle_factor", "0")));
         service = new S3Service(
                 gateway,
                 reactor,
@@ -167,12 +170,7 @@ public final class S3Fixture {
         reactor.runUntil(Duration.ZERO, response::isDone);
         reactor.advance(Duration.ZERO); // Pages that are read ahead arrive.
 
-        Response begun = response.join();
-        ByteSource paced = begun.body().through(piece -> {
-            reactor.runUntil(Duration.ZERO, piece::isDone); // Among several users, each piece waits for its turn.
-            return piece;
-        });
-        return read(new Response(begun.status(), begun.headers(), paced, begun.length()));
+        return read(response.join());
     }
 
     /** Starts a request like that of {@link #sendAs}. */

@@ -7,6 +7,7 @@ import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteSource;
+import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.message.Request;
@@ -29,7 +30,8 @@ class TransferAdmissionTest {
     private static final long LARGE = 64 << 20;
 
     private final VirtualReactor reactor = new VirtualReactor();
-    private AdmissionControl admission = new AdmissionControl(reactor, null, 256 << 20, false);
+    private AdmissionControl admission =
+            new AdmissionControl(reactor, new ThrottleLedger(reactor.clock()), 256 << 20, false);
     /** The answers of the uploads that have started, and wait for the store. */
     private final List<CompletableFuture<Response>> storing = new ArrayList<>();
 
@@ -91,7 +93,7 @@ class TransferAdmissionTest {
     @ParameterizedTest
     @CsvSource({"true, 4", "false, 16"})
     void aLargeHeapRunsMoreDownloadsAtOnceOnlyFromACluster(boolean hasLocalStore, int running) {
-        admission = new AdmissionControl(reactor, null, 1 << 30, hasLocalStore);
+        admission = new AdmissionControl(reactor, new ThrottleLedger(reactor.clock()), 1 << 30, hasLocalStore);
         assertThat(Stream.generate(() -> download(new CompletableFuture<>())).limit(20))
                 .filteredOn(CompletableFuture::isDone)
                 .hasSize(running);

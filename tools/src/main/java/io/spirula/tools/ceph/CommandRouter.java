@@ -18,6 +18,7 @@ import io.spirula.mgr.volumes.client.MdsClient;
 import io.spirula.mon.fs.FsLookup;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,10 +124,23 @@ record CommandRouter(Rados rados, Config config, Consumer<String> progress) {
         return each;
     }
 
-private CommandResult tellManager(CommandTarget target, String json, Bytes input) {
-if (!target.equals(CommandTarget.MANAGER_PROCESS) && !query("mgr stat").path("active_name").asText().equals(target.id())) {
-throw new CommandFailed(Errno.ENXIO, "Error ENXIO: " + target + " is not the active manager");
-}
-return rados.tellManager(json, input);
-}
+    private CommandResult tellManager(CommandTarget target, String json, Bytes input) {
+        if (!target.equals(CommandTarget.MANAGER_PROCESS) && !activeManager().equals(target.id())) {
+            throw new CommandFailed(Errno.ENXIO, "Error ENXIO: " + target + " is not the active manager");
+        }
+        return rados.tellManager(json, input);
+    }
+
+    private String activeManager() {
+        CommandResult answer = send(CommandTarget.MONITORS, Map.of("prefix", "mgr stat", "format", "json"), Bytes.EMPTY)
+                .orThrow();
+        try {
+            return Jackson.mapper()
+                    .readTree(answer.output().toReadOnlyArray())
+                    .path("active_name")
+                    .asText();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 }

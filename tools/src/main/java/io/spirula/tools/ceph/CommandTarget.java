@@ -14,8 +14,8 @@ record CommandTarget(String service, String id) {
     static final CommandTarget MONITORS = new CommandTarget("mon", "");
     static final CommandTarget MANAGER = new CommandTarget("mgr", "");
 
-/** The active manager itself, as opposed to its modules. */
-static final CommandTarget MANAGER_PROCESS = new CommandTarget("mgr", "(active)");
+    /** The active manager itself, as opposed to its modules. */
+    static final CommandTarget MANAGER_PROCESS = new CommandTarget("mgr", "(active)");
 
     /**
      * Returns the daemon or PG that a command line addresses, judging by its words alone.

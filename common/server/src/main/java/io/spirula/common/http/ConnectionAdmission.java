@@ -31,7 +31,8 @@ public final class ConnectionAdmission {
     /** The most connections that a browser opens at once. */
     private static final int BROWSER_CONNECTIONS = 8;
 
-private static final AttributeKey<Boolean> AWAITS_CLIENT = AttributeKey.valueOf(ConnectionAdmission.class, "awaitsClient");
+    private static final AttributeKey<Boolean> AWAITS_CLIENT =
+            AttributeKey.valueOf(ConnectionAdmission.class, "awaitsClient");
 
     private final HttpServer.Limits limits;
     private final EvictingLimit<Channel> shares;
@@ -97,7 +98,8 @@ private static final AttributeKey<Boolean> AWAITS_CLIENT = AttributeKey.valueOf(
         warnings.log(
                 this,
                 LOG::warn,
-                () -> "all " + limits.maxConnections() + " connections are in use at " + newest.localAddress() + ", and " + evictions
+                () -> "all " + limits.maxConnections() + " connections are in use at " + newest.localAddress()
+                        + ", and " + evictions
                         + " have been ended or refused so far; for S3, more heap and more open files raise the limit");
     }
 
@@ -142,10 +144,10 @@ private static final AttributeKey<Boolean> AWAITS_CLIENT = AttributeKey.valueOf(
             public Reactor.Timer disconnectAfter(Duration delay) {
                 Future<?> timer = channel.eventLoop().schedule(this::disconnect, delay.toNanos(), TimeUnit.NANOSECONDS);
                 channel.attr(AWAITS_CLIENT).set(true);
-return () -> {
-channel.attr(AWAITS_CLIENT).set(false);
-timer.cancel(false);
-};
+                return () -> {
+                    channel.attr(AWAITS_CLIENT).set(false);
+                    timer.cancel(false);
+                };
             }
         };
     }
@@ -159,7 +161,7 @@ timer.cancel(false);
         long now = channel.eventLoop().ticker().nanoTime();
         return connection == null
                 || Boolean.TRUE.equals(channel.attr(AWAITS_CLIENT).get())
-|| connection.isIdleSince(now - limits.unusedAfter().toNanos())
+                || connection.isIdleSince(now - limits.unusedAfter().toNanos())
                 || connection.isStarvedSince(now - GRACE.toNanos());
     }
 }

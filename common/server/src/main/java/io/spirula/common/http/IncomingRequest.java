@@ -32,7 +32,10 @@ public record IncomingRequest(
         /** Closes the connection without a response. */
         void disconnect();
 
-        /** Closes the connection after a delay, unless the timer is cancelled. Meanwhile, it is evicted as readily as an unused one. */
+        /**
+         * Closes the connection after a delay, unless the timer is cancelled. Meanwhile, it is evicted as readily as an
+         * unused one.
+         */
         Reactor.Timer disconnectAfter(Duration delay);
     }
 }

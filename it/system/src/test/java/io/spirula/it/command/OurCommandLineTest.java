@@ -98,6 +98,8 @@ class OurCommandLineTest {
             "tell osd.77 version",
             "tell osd.x version",
             "tell mon.zz version",
+            "tell mgr version",
+            "tell osd.0 dump_tenants",
             "tell foo.1 version",
             "tell osd.0 help",
             "daemon",

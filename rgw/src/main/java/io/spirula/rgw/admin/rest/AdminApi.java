@@ -62,10 +62,12 @@ public record AdminApi(UserAdmin users, String entry) {
     private static final List<String> LOGGED = List.of(
             "access",
             "account-id",
+            "account-root",
             "admin",
             "bucket",
             "caps",
             "object",
+            "op-mask",
             "subuser",
             "suspended",
             "system",

@@ -26,7 +26,15 @@ import org.jspecify.annotations.Nullable;
 public final class AwsQueryProtocol implements S3Operation {
     /** The parameters that the ops log shows. Others may be secrets, or long documents. */
     private static final List<String> LOGGED = List.of(
-            "GroupName", "PolicyArn", "PolicyName", "RoleName", "RoleSessionName", "Status", "UserName", "VersionId");
+            "GroupName",
+            "PolicyArn",
+            "PolicyName",
+            "RoleArn",
+            "RoleName",
+            "RoleSessionName",
+            "Status",
+            "UserName",
+            "VersionId");
 
     private static final int MAX_PARAMETERS = 2000;
 

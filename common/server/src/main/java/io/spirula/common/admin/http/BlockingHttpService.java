@@ -44,7 +44,7 @@ final class BlockingHttpService implements HttpService {
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int MAX_REQUESTS = 64;
     private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(30);
-private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
 
     private final BlockingHttpPort.Handler handler;
     private final Executor reactor;
@@ -108,7 +108,7 @@ private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
         private final String tenant;
         private SharedBudget.@Nullable Reservation slot;
         private @Nullable BodyPipe upload;
-private Reactor.Timer sending = () -> {};
+        private Reactor.Timer sending = () -> {};
 
         Exchange(IncomingRequest request) {
             this.request = request;
@@ -215,7 +215,7 @@ private Reactor.Timer sending = () -> {};
             }
             release();
             sending = request.sender().disconnectAfter(SEND_TIMEOUT);
-hold(leaving, response.body().length);
+            hold(leaving, response.body().length);
             ByteSource body =
                     new InputStreamSource(new ByteArrayInputStream(response.body()), ReactorLink.NONE, this::release);
             return new Response(response.status(), headers.remove("content-length"), body, response.body().length);
@@ -223,7 +223,7 @@ hold(leaving, response.body().length);
 
         private void release() {
             leaving.release(this);
-sending.cancel();
+            sending.cancel();
             if (slot != null) {
                 slot.release();
                 slot = null;

@@ -220,20 +220,26 @@ class BlockingHttpPortTest {
         }
     }
 
-@Test
-void unfinishedBodiesOfManyAddressesKeepNobodyOut() throws Exception {
-List<Socket> strangers = new ArrayList<>();
-try {
-for (int i = 0; i < 256; i++) {
-strangers.add(connect("127.1." + i + ".1"));
-strangers.getLast().getOutputStream().write("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 9\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-assertThat(strangers.getLast().getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
-}
-assertThat(send("GET", "/", new byte[0]).statusCode()).isEqualTo(200);
-} finally {
-for (Socket socket : strangers) {
-socket.close();
-}
-}
-}
+    @Test
+    void unfinishedBodiesOfManyAddressesKeepNobodyOut() throws Exception {
+        List<Socket> strangers = new ArrayList<>();
+        try {
+            for (int i = 0; i < 256; i++) {
+                strangers.add(connect("127.1." + i + ".1"));
+                strangers
+                        .getLast()
+                        .getOutputStream()
+                        .write("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 9\r\n\r\n"
+                                .getBytes(StandardCharsets.US_ASCII));
+                assertThat(strangers.getLast().getInputStream().readNBytes(12))
+                        .asString()
+                        .isEqualTo("HTTP/1.1 100");
+            }
+            assertThat(send("GET", "/", new byte[0]).statusCode()).isEqualTo(200);
+        } finally {
+            for (Socket socket : strangers) {
+                socket.close();
+            }
+        }
+    }
 }
