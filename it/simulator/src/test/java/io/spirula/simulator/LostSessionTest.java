@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class LostSessionTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    private final Simulation simulation = new Simulation(5);
+    private final Simulation simulation = new Simulation(4);
     private final SimCluster cluster = new SimCluster(simulation, 3, new TreeMap<>());
     private final CompletableFuture<Rados> connected =
             cluster.client(new SimHost(simulation, "client")).connectAsync();

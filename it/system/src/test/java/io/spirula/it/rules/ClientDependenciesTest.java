@@ -54,7 +54,7 @@ class ClientDependenciesTest {
                 .toList();
         assertThat(packages).containsExactlyInAnyOrder("""
             auth config encoding env event format maps maps.fs maps.mgr maps.mon maps.pool message message.cephfs
-            message.mgr message.mon message.op metrics monclient msgr msgr.netty pg pg.stats rbd types
+            message.mgr message.mon message.op metrics monclient msgr msgr.netty pg pg.stats rbd tenant types
             """.strip().split("\\s+", -1));
     }
 }
