@@ -126,6 +126,10 @@ final class ClientOpDriver {
         context().release();
     }
 
+    boolean hasLock() {
+        return locked != null;
+    }
+
     ObjectContext context() {
         return Objects.requireNonNull(locked, "the object is not locked yet");
     }

@@ -9,9 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The conditions that a client's request must meet when it starts, and again after each of its waits. */
 final class ClientOpPreconditions {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientOpPreconditions.class);
+
     /** Recovery and scrub come before the lease, because their queues restore the order of the requests. */
     final List<Step> all = List.of(
             this::isNotDropped,
@@ -80,7 +84,11 @@ final class ClientOpPreconditions {
     }
 
     private Outcome isRecovered(ClientOpDriver attempt) {
-        return endIf(attempt.needsObject() && waitsForRecovery(attempt.op, attempt.object));
+        boolean waits = attempt.needsObject() && waitsForRecovery(attempt.op, attempt.object);
+        if (waits && attempt.hasLock()) {
+            LOG.debug("a request for {} acquired the object lock and waits for recovery", attempt.object);
+        }
+        return endIf(waits);
     }
 
     private Outcome isNotScrubbed(ClientOpDriver attempt) {

@@ -1,5 +1,6 @@
 package io.spirula.osd.pg;
 
+import io.spirula.common.store.CacheCounters;
 import io.spirula.osd.client.OsdServicesForClientOps;
 import io.spirula.osd.cls.ObjectClassRegistry;
 import io.spirula.osd.op.CopySourceReader;
@@ -62,4 +63,7 @@ public interface OsdServicesForPg extends OsdServicesForClientOps {
 
     /** Returns a new id for a watch/notify notification. */
     long nextNotifyId();
+
+    /** Returns the counters that the object context caches of all PGs share. */
+    CacheCounters objectContextCounters();
 }

@@ -6,7 +6,6 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.monclient.ClusterLog;
-import io.spirula.common.store.CacheCounters;
 import io.spirula.osd.queue.HedgedReadPolicy;
 import io.spirula.osd.queue.OpQueue;
 import io.spirula.osd.store.ObjectStore;
@@ -48,9 +47,6 @@ public interface OsdServices {
      * slow one.
      */
     HedgedReadPolicy hedging();
-
-    /** Returns the counters that the object context caches of all PGs share. */
-    CacheCounters objectContextCounters();
 
     /** Returns how full this OSD's store is. */
     OsdFullState fullness();

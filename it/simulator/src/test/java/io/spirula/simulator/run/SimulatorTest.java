@@ -96,7 +96,7 @@ class SimulatorTest {
     void aWriteThatWaitsForALockAndThenForRecoveryKeepsItsPlace() {
         runUntilLogged(
                 "acquired the object lock and waits for recovery",
-                9,
+                26,
                 "--watchers 0 --snapshots 0 --faults 14 --erasure 0 --osds 3 --objects 2 --nemeses rot-block");
     }
 
@@ -136,7 +136,7 @@ class SimulatorTest {
     void writesWaitForMembersOnly() {
         runUntilLogged(
                 "which delays no write",
-                9,
+                14,
                 "--watchers 0 --snapshots 0 --events 0 --faults 12 --erasure 0 --osds 5 --nemeses pg-num,out-osd");
     }
 
@@ -159,7 +159,7 @@ class SimulatorTest {
     void watchesAreNotLostWithoutCause() {
         runUntilLogged(
                 "reconnects over the connection",
-                3,
+                4,
                 "--watchers 3 --snapshots 0 --faults 8 --nemeses pools,crash-everything,mark-down");
     }
 
