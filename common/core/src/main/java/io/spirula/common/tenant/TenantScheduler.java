@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *       decreases in real time, as in a leaky bucket, and the tenant pauses while it exceeds a burst.
  * </ul>
  *
- * <p>Tasks are measured in CPU time, so that no tenant pays for a garbage collection or an overloaded host. Callers
- * bound the number of queued tasks. All methods must be called on the reactor.
+ * <p>A task costs the time for which it holds up the others, but at most four times its CPU time. So a cheap task does
+ * not pay for a garbage collection that interrupts it. Callers bound the number of queued tasks. All methods must be
+ * called on the reactor.
  */
 public final class TenantScheduler {
     /** The reason of the pauses after long tasks. */
@@ -26,6 +27,9 @@ public final class TenantScheduler {
 
     /** The length of a time slice that never ends. */
     public static final Duration ENDLESS = Duration.ofNanos(Long.MAX_VALUE);
+
+    /** The most that a task can cost, as a multiple of its CPU time. */
+    private static final int STRETCH_MAX = 4;
 
     private static final long UNMEASURED = Long.MIN_VALUE;
 
@@ -107,6 +111,7 @@ public final class TenantScheduler {
         private final Queue<Runnable> tasks = new ArrayDeque<>(1);
         private long paidAtNanos = now();
         private long ranUntilNanos = paidAtNanos;
+        private long beganAtNanos;
         private long sliceUsedNanos;
         private boolean isPaused;
 
@@ -195,7 +200,8 @@ public final class TenantScheduler {
             if (slices.alone.equals(ENDLESS) && !isContended()) {
                 return UNMEASURED;
             }
-            if (now() - ranUntilNanos > slices.contended.toNanos()) {
+            beganAtNanos = now();
+            if (beganAtNanos - ranUntilNanos > slices.contended.toNanos()) {
                 sliceUsedNanos = 0;
             }
             return reactor.clock().cpuNanos() - measuredNanos;
@@ -206,10 +212,11 @@ public final class TenantScheduler {
             if (start == UNMEASURED) {
                 return;
             }
-            long nanos = reactor.clock().cpuNanos() - measuredNanos - start;
-            measuredNanos += nanos;
-            sliceUsedNanos += nanos;
+            long cpuNanos = Math.max(0, reactor.clock().cpuNanos() - measuredNanos - start);
+            measuredNanos += cpuNanos;
             ranUntilNanos = now();
+            long nanos = Math.clamp(ranUntilNanos - beganAtNanos, cpuNanos, STRETCH_MAX * cpuNanos);
+            sliceUsedNanos += nanos;
             charge((long) (prices.factor * (nanos - prices.free.toNanos())), CPU_TIME);
             if (sliceUsedNanos > (isContended() ? slices.contended : slices.alone).toNanos()) {
                 pause();
