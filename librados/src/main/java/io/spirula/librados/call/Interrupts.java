@@ -2,7 +2,7 @@ package io.spirula.librados.call;
 
 import java.util.function.Supplier;
 
-/** Lets the cleanup after an interrupted call block, which would otherwise fail with EINTR, too. */
+/** Suspends an interrupt during the cleanup after a call, which would otherwise fail with EINTR, too. */
 public final class Interrupts {
     private Interrupts() {}
 

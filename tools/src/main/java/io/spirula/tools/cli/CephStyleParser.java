@@ -27,7 +27,7 @@ public final class CephStyleParser {
                 .registerConverter(boolean.class, text -> !text.matches("(?i)false|no|0"));
     }
 
-    /** Lets an option take the next word as its value, even if that word is an option. */
+    /** Configures this parser to take the word after an option as its value, even if that word is an option. */
     public CephStyleParser greedy() {
         parser.setAllowOptionsAsOptionParameters(true);
         return this;

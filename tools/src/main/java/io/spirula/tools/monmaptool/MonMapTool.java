@@ -81,7 +81,7 @@ public final class MonMapTool {
     @Option(names = "--rm", paramLabel = "NAME", description = "Remove a monitor.")
     List<String> removed = new ArrayList<>();
 
-    /** Has no effect, because a new map has all features. */
+    /** An option without effect, because a new map has all features. */
     @Option(names = "--enable-all-features", hidden = true)
     boolean allFeatures;
 

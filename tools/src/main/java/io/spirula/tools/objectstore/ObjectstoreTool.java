@@ -94,12 +94,12 @@ public final class ObjectstoreTool {
     @Option(names = "--head")
     boolean headsOnly;
 
-    /** Has no effect: the store's type is detected, and there is one format. */
+    /** An option without effect: the store's type is detected, and there is one format. */
     @Option(names = {"--type", "--format"})
     @Nullable
     String typeOrFormat;
 
-    /** Has no effect: the command does not contact the monitors. */
+    /** An option without effect: the command does not contact the monitors. */
     @Option(names = "--no-mon-config")
     boolean noMonConfig;
 

@@ -67,7 +67,7 @@ public final class TenantScheduler {
     private @Nullable Tenant latest;
     private long latestAtNanos;
 
-    /** Whether another tenant than the latest one was present at the latest request, and when it was last seen. */
+    /** True if another tenant was still present at the latest request. */
     private boolean hasRival;
 
     private long rivalAtNanos;
