@@ -23,6 +23,19 @@ public interface GatewayStore extends AutoCloseable {
     /** Returns a table that exists. Access to a missing table fails with {@link StoreException.TableOrBlobNotFound}. */
     Table table(String name);
 
+    /**
+     * Returns the newest format that this gateway may write. Other gateways may have learned of a newer one already, so
+     * readers must not depend on it. Only the store on a cluster has more than one format.
+     */
+    default StoreFormat format() {
+        return StoreFormat.V0_1;
+    }
+
+    /** Returns whether two placement targets are names of the same pool. */
+    default boolean isSamePool(String place, String other) {
+        return place.equals(other);
+    }
+
     /** Returns the blob store of a placement target, such as STANDARD; see {@link StorageClassPlacement}. */
     BlobStore blobs(String place);
 

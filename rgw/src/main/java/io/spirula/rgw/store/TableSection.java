@@ -16,6 +16,10 @@ public enum TableSection {
      * multipart objects.
      */
     BODY('b'),
+    /** The small versions that have not moved to a pack yet, by their sort keys. */
+    UNPACKED('n'),
+    /** The packs that await a check or a compaction. Their rows sort after all keys of objects. */
+    PACK_QUEUE('k'),
     /** Multipart uploads in progress. */
     UPLOAD('u'),
     /** The parts of multipart uploads. */

@@ -18,6 +18,7 @@ import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
@@ -78,8 +79,8 @@ public final class RadosStore implements GatewayStore {
             Rados rados, RadosEnvironment environment, RadosStoreSettings settings, DataBufferPool buffers) {
         AsyncRados async = rados.async();
         Resharder resharder = new Resharder(environment.reactor(), environment.random(), settings);
-        RadosStoreContext context =
-                new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder);
+        RadosStoreContext context = new RadosStoreContext(
+                environment.reactor(), environment.random(), settings, resharder, () -> StoreFormat.V0_2);
         Map<String, AsyncIoCtx> pools = new HashMap<>();
         List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA, GatewayPools.CONTROL);
         Function<String, CompletableFuture<?>> open = name -> async.ioCtx(name)
@@ -133,6 +134,17 @@ public final class RadosStore implements GatewayStore {
     @Override
     public BlobStore blobs(String place) {
         return blobStore(place);
+    }
+
+    @Override
+    public StoreFormat format() {
+        return context.format().get();
+    }
+
+    @Override
+    public boolean isSamePool(String place, String other) {
+        return StorageClassPlacement.poolOfPlace(place, GatewayPools.DATA)
+                .equals(StorageClassPlacement.poolOfPlace(other, GatewayPools.DATA));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VirtualReactor;
@@ -75,7 +76,8 @@ abstract class TableSimulation {
             access = new SimulatedShardOmapStore(objects, reactor, random);
             resharder = new Resharder(reactor, random, settings);
             ShardMap map = new ShardMap(TABLE, access, random, settings.shardBytes());
-            table = new RadosTable(new RadosStoreContext(reactor, random, settings, resharder), () -> map);
+            table = new RadosTable(
+                    new RadosStoreContext(reactor, random, settings, resharder, () -> StoreFormat.V0_2), () -> map);
         }
 
         /** @param removals the share of changes that remove an object, in percent */

@@ -1,0 +1,17 @@
+package io.spirula.rgw.store;
+
+/**
+ * The formats of a gateway's store, by the release that has introduced them. A gateway writes a format only when no
+ * gateway of an older release can use the store any more. The format of a store never goes back.
+ */
+public enum StoreFormat {
+    /** The format that gateways of release 0.1 read and write. */
+    V0_1,
+    /** Adds packs of small objects. */
+    V0_2;
+
+    /** Returns whether a store of this format may contain what another format has introduced. */
+    public boolean includes(StoreFormat other) {
+        return compareTo(other) >= 0;
+    }
+}
