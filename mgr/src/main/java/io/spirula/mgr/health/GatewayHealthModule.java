@@ -14,6 +14,11 @@ public record GatewayHealthModule(ServiceDaemonRegistry daemons) implements Mana
     @Override
     public void check(Consumer<HealthCheck> checks) {
         checkIndexes(checks);
+        List<String> backlogs = reportedLines("pack_backlogs");
+        if (!backlogs.isEmpty()) {
+            String summary = "small S3 objects wait in the bucket indexes for their data pool";
+            checks.accept(new HealthCheck("RGW_PACK_BACKLOG", HealthCheck.WARN, summary, backlogs.size(), backlogs));
+        }
         List<String> tasks = reportedLines("failing_tasks");
         if (!tasks.isEmpty()) {
             String summary = tasks.size() + " background task(s) of S3 gateways are failing";

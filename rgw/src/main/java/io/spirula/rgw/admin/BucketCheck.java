@@ -75,7 +75,7 @@ public final class BucketCheck {
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(
                         Futures.cause(error) instanceof StoreException.Damaged damage
                                 ? AdminError.INVALID.exception(damage.getMessage()
-                                        + ": repair its PG and try again, or give up the small objects in it with"
+                                        + ": repair its PG and try again, or give up the unpacked objects in it with"
                                         + " --yes-i-really-mean-it")
                                 : error))
                 .thenAccept(result -> rebuilt = result)
@@ -150,14 +150,15 @@ public final class BucketCheck {
             out.put("restored_versions", rebuilt.versions());
             out.put(
                     "warning",
-                    "The index held the only copy of the objects of up to 16 KiB and of the unfinished multipart"
-                            + " uploads in these ranges. They are lost, and their keys are not known.");
+                    "The index held the only copy of the unfinished multipart uploads in these ranges, and of the"
+                            + " objects of up to 16 KiB that were not packed yet."
+                            + " They are lost, and their keys are not known.");
         }
         if (hasLostEntries) {
             out.put(
                     "lost_entries",
-                    "The index has lost entries. --fix lists the objects of more than 16 KiB among them as"
-                            + " doubtful. Smaller ones are lost, and their keys are not known.");
+                    "The index has lost entries. --fix lists their objects as doubtful. Those of up to"
+                            + " 16 KiB that were not packed yet are lost, and their keys are not known.");
         }
         if (progress.skippedBlobs() > 0) {
             out.put("unreadable_data_objects", progress.skippedBlobs());

@@ -7,6 +7,7 @@ import io.spirula.common.encoding.Encoder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +35,9 @@ public record Backtrace(Map<String, Bytes> attributes) {
     /**
      * An attribute that each blob gets with its data. Its removal stands for a pending mark, and works in a full pool.
      */
-    static final String SETTLED = "rgw.settled";
+    public static final String SETTLED = "rgw.settled";
 
-    static final Bytes SET = Bytes.of("1");
+    public static final Bytes SET = Bytes.of("1");
 
     /** The name prefix of pending marks. A unique name follows, and the value is the time of the mark. */
     static final String PENDING = "rgw.pending.";
@@ -51,7 +52,7 @@ public record Backtrace(Map<String, Bytes> attributes) {
      *     kept.
      */
     public record VersionRecord(Bytes version, boolean isCurrent, List<Bytes> newer) {
-        static final Codec<VersionRecord> CODEC = Codec.struct(
+        public static final Codec<VersionRecord> CODEC = Codec.struct(
                 1,
                 1,
                 (record, out) ->
@@ -78,6 +79,12 @@ public record Backtrace(Map<String, Bytes> attributes) {
         private static PartList decode(Decoder in) {
             return new PartList(in.list(Decoder::bytes), in.bool() ? in.get(BlobAddress.CODEC) : null);
         }
+    }
+
+    /** Returns the attributes that record a version and its owner. */
+    public static Map<String, Bytes> attributesOf(BlobOwner owner, VersionRecord record) {
+        return new TreeMap<>(
+                Map.of(OWNER, BlobOwner.CODEC.toBytes(owner), VERSION, VersionRecord.CODEC.toBytes(record)));
     }
 
     /** Returns the blob's bucket and key, or null if the blob does not exist or has no backtrace. */

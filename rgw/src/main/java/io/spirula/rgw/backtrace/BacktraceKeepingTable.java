@@ -123,7 +123,7 @@ public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, Back
         private CompletableFuture<?> markPending(BlobAddress anchor) {
             return after.containsKey(anchor)
                     ? CompletableFuture.allOf(
-                            backtraces.read(anchor).thenAccept(found -> earlier.put(anchor, found)),
+                            backtraces.readForUpdate(anchor).thenAccept(found -> earlier.put(anchor, found)),
                             backtraces.markPending(anchor, mark))
                     : backtraces
                             .markPending(anchor, mark)
@@ -137,7 +137,7 @@ public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, Back
                     .filter(anchor -> !after.containsKey(anchor))
                     // The pending mark already keeps the version from being revived, so the client need not wait.
                     .forEach(anchor ->
-                            background.start(TASK, () -> backtraces.markDeleted(anchor, hasSuccessor(anchor))));
+                            background.start(TASK, () -> backtraces.markDeleted(anchor, hasSuccessor(anchor), mark)));
             return CompletableFuture.allOf(
                     forAll(after.keySet(), this::update),
                     neighbour == null

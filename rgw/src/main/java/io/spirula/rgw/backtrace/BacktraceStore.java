@@ -36,7 +36,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param uniqueNames returns a new random name at each call
  */
-public record BacktraceStore(StoreRepair driver, BucketIndexFormat format, Clock clock, Supplier<String> uniqueNames) {
+public record BacktraceStore(
+        StoreRepair driver,
+        SharedBlobAttributes slots,
+        BucketIndexFormat format,
+        Clock clock,
+        Supplier<String> uniqueNames) {
     /** The age from which a pending mark belongs to no running request, but to a gateway that has died. */
     private static final Duration ABANDONED = Duration.ofMinutes(15);
 
@@ -48,7 +53,13 @@ public record BacktraceStore(StoreRepair driver, BucketIndexFormat format, Clock
     private static final int NEIGHBOURS = 32;
 
     public CompletableFuture<Backtrace> read(BlobAddress blob) {
-        return driver.attributes(blob.place(), blob.id()).thenApply(Backtrace::new);
+        return (slots.isSlot(blob) ? slots.read(blob) : driver.attributes(blob.place(), blob.id()))
+                .thenApply(Backtrace::new);
+    }
+
+    /** Reads as much of a backtrace as {@link #record} needs. */
+    CompletableFuture<Backtrace> readForUpdate(BlobAddress blob) {
+        return slots.isSlot(blob) ? slots.readChanges(blob).thenApply(Backtrace::new) : read(blob);
     }
 
     /**
@@ -93,9 +104,9 @@ public record BacktraceStore(StoreRepair driver, BucketIndexFormat format, Clock
         return new Encoder().time(clock.now()).toBytes();
     }
 
-    CompletableFuture<Boolean> markDeleted(BlobAddress anchor, boolean hasSuccessor) {
+    CompletableFuture<Boolean> markDeleted(BlobAddress anchor, boolean hasSuccessor, String mark) {
         Bytes cause = hasSuccessor ? Backtrace.BY_REPLACEMENT : Backtrace.BY_DELETION;
-        return change(anchor, new AttributeChange(Map.of(), Map.of(Backtrace.DELETED, cause), List.of()));
+        return change(anchor, new AttributeChange(Map.of(), Map.of(Backtrace.DELETED, cause), List.of(mark)));
     }
 
     /**
@@ -333,6 +344,8 @@ public record BacktraceStore(StoreRepair driver, BucketIndexFormat format, Clock
     }
 
     private CompletableFuture<Boolean> change(BlobAddress blob, AttributeChange change) {
-        return driver.changeAttributes(blob.place(), blob.id(), change);
+        return slots.isSlot(blob)
+                ? slots.change(blob, change)
+                : driver.changeAttributes(blob.place(), blob.id(), change);
     }
 }

@@ -11,7 +11,7 @@ public interface BucketIndexFormat {
      * An object version or a delete marker.
      *
      * @param order the sort key among the versions of the object; newer versions sort first
-     * @param blob the version's blob, if it has exactly one and was not uploaded in parts
+     * @param blob the version's blob, if it has exactly one and was not uploaded in parts, or its slot in a pack
      * @param body the address of the list of parts, if the version was uploaded in parts
      * @param stored the encoded version
      */

@@ -28,6 +28,8 @@ import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.packer.PackMaintenance;
+import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
@@ -44,6 +46,7 @@ import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +85,7 @@ public final class GatewayServer implements AutoCloseable {
     private final MultisiteAgent site;
     private final HttpZoneTransport otherZones;
     private final KafkaSender kafka;
+    private final Packer packer;
     private final WorkerThreads workers;
     private final List<HttpServer> frontends = new ArrayList<>();
     private final ConnectionAdmission connections;
@@ -110,6 +114,10 @@ public final class GatewayServer implements AutoCloseable {
         serveOn(reactor, gateway, service, ReactorLink.NONE, settings);
         countConnections(service.counters());
         gateway.cacheCounters().register(service.counters(), "cache", "users, buckets and settings");
+        packer = Packer.start(gateway, reactor, settings.packs());
+        if (gateway.backtraces().isPresent()) {
+            maintainPacks(settings);
+        }
         site.start();
         if (settings.collectsGarbage()) {
             repeat(
@@ -146,6 +154,23 @@ public final class GatewayServer implements AutoCloseable {
             S3Service s3 = service.onReactor(layer, other.reactor(), authenticator(layer));
             serveOn(other.reactor(), layer, s3, toMain, settings);
         }
+    }
+
+    private void maintainPacks(GatewaySettings settings) {
+        service.counters()
+                .gauge("pack_backlog_objects", shown("Small objects that wait for a pack"), packer::backlogVersions);
+        service.counters()
+                .gauge("pack_backlog_bytes", shown("Size of these objects with their overhead"), packer::backlogBytes);
+        if (settings.collectsGarbage()) {
+            PackMaintenance packs = new PackMaintenance(gateway, settings.packs());
+            Duration period = Collections.min(List.of(settings.packs().lease(), settings.garbagePeriod()));
+            repeat("compact packs", period, packs::run);
+            repeat("pack the small objects of older releases", period, packs::convert);
+        }
+    }
+
+    Packer packer() {
+        return packer;
     }
 
     /** Returns the limits. A gateway with a part of the heap also leaves the other daemons their file descriptors. */
@@ -325,6 +350,7 @@ public final class GatewayServer implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        packer.close();
         timers.values().forEach(Reactor.Timer::cancel);
         if (consoleServer != null) {
             consoleServer.close();

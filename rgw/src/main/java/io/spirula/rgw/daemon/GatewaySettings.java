@@ -43,6 +43,7 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.iam.WebIdentitySettings;
 import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
 import io.spirula.rgw.sync.SyncLimits;
@@ -71,6 +72,7 @@ import org.jspecify.annotations.Nullable;
  * @param appliesLifecycle whether this gateway applies lifecycle rules (rgw_enable_lc_threads)
  * @param maxPutBytes the most data that one request may upload or copy (rgw_max_put_size)
  * @param healthDisablingFile the file whose existence makes the health check fail (rgw_healthcheck_disabling_path)
+ * @param packs the settings of the packs of small objects
  */
 public record GatewaySettings(
         List<String> domains,
@@ -86,7 +88,8 @@ public record GatewaySettings(
         boolean collectsGarbage,
         boolean appliesLifecycle,
         long maxPutBytes,
-        @Nullable Path healthDisablingFile) {
+        @Nullable Path healthDisablingFile,
+        PackSettings packs) {
     private static final long HEAP_PER_REACTOR = 256 << 20;
 
     /**
@@ -111,7 +114,8 @@ public record GatewaySettings(
                 true,
                 true,
                 GatewayStorageLayer.MAX_PUT_BYTES,
-                null);
+                null,
+                PackSettings.DEFAULT);
     }
 
     static GatewaySettings of(Config config, boolean standalone) {
@@ -156,7 +160,8 @@ public record GatewaySettings(
                 config.get(RGW_ENABLE_GC_THREADS),
                 config.get(RGW_ENABLE_LC_THREADS),
                 maxPutBytes(config),
-                disabling.isEmpty() ? null : Path.of(disabling));
+                disabling.isEmpty() ? null : Path.of(disabling),
+                PackSettings.of(config));
     }
 
     /** Returns the number of reactors. Each has its own budgets, so by default it needs a share of the heap. */

@@ -379,7 +379,8 @@ public final class RgwMain {
                         gateway.objects(), store.repair().orElseThrow(), reactor);
                 indexes.start();
                 BackgroundTasks tasks = gateway.objects().background();
-                new SyncStatusReporter(reactor, rados, gateway.site(), indexes, tasks, description()).start();
+                new SyncStatusReporter(reactor, rados, gateway.site(), indexes, gateway.packer(), tasks, description())
+                        .start();
             }
             InitialAdminUser first = new InitialAdminUser(gateway.objects(), hasRoot);
             boolean generates = hasRoot && given == null && !await(first.hasKey());

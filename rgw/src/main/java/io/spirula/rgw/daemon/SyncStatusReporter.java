@@ -7,7 +7,9 @@ import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.SyncStatusDocument;
+import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
+import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.zone.RealmMembership;
@@ -17,8 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Reports the status of the replication, the damaged bucket indexes and the failing tasks to the manager, which shows
- * them in its API and as health checks. A gateway without a realm reports nothing until it finds a problem.
+ * Reports the status of the replication, the damaged bucket indexes, the overdue backlogs of packing and the failing
+ * tasks to the manager, which shows them in its API and as health checks. A gateway without a realm reports nothing
+ * until it finds a problem.
  *
  * @param metadata describes the gateway, with the names that Ceph's rgw_rados.cc uses
  */
@@ -27,6 +30,7 @@ record SyncStatusReporter(
         Rados rados,
         MultisiteAgent site,
         DamagedIndexMonitor indexes,
+        Packer packer,
         BackgroundTasks tasks,
         Map<String, String> metadata) {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -40,10 +44,15 @@ record SyncStatusReporter(
     private void report(boolean hasSeenProblem) {
         String damaged = indexes.damaged().stream().map(BucketAdmin::name).collect(Collectors.joining("\n"));
         String failing = String.join("\n", tasks.lastingFailures());
-        boolean reportsProblems = hasSeenProblem || !damaged.isEmpty() || !failing.isEmpty();
+        String backlogs = packer.overdueBacklogs(GatewayPools.DATA).stream()
+                .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
+                .collect(Collectors.joining("\n"));
+        boolean reportsProblems = hasSeenProblem || !backlogs.isEmpty() || !damaged.isEmpty() || !failing.isEmpty();
         reactor.schedule(INTERVAL, () -> report(reportsProblems));
         Map<String, String> status = new TreeMap<>(
-                reportsProblems ? Map.of("damaged_indexes", damaged, "failing_tasks", failing) : Map.of());
+                reportsProblems
+                        ? Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs)
+                        : Map.of());
         RealmMembership membership = site.membership();
         if (!membership.isInRealm()) {
             if (reportsProblems) {

@@ -35,6 +35,11 @@ public record Bucket(
 
     /** Returns the name of the {@link io.spirula.rgw.store.Table} that holds the bucket index. */
     public String table() {
+        return tableOf(id);
+    }
+
+    /** Returns the name of the index of the bucket with this id. */
+    public static String tableOf(String id) {
         return "bucket." + id;
     }
 

@@ -502,7 +502,7 @@ record BucketIndex(
         ObjectVersion.DataLocation content = version.content();
         if (content.place() != DataLayout.PARTS) {
             if (content.place() == DataLayout.INLINE) {
-                change.remove(BucketIndexEntry.body(version));
+                change.removeOfSize(BucketIndexEntry.body(version), (int) version.size());
             } else if (content.blob() != null) {
                 discard(List.of(content.blob()), change);
             }

@@ -6,6 +6,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.backtrace.BucketIndexFormat;
+import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.pack.SmallVersionFormat;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.Table;
@@ -30,10 +32,11 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
         public BucketIndexFormat.Version version(Bytes stored) {
             ObjectVersion version = ObjectVersion.CODEC.fromBytes(stored);
             BlobRef blob = version.content().blob();
+            PackSlot slot = version.content().slot();
             return new BucketIndexFormat.Version(
                     version.order(),
                     version.deleteMarker(),
-                    blob == null ? null : blob.address(),
+                    blob != null ? blob.address() : slot != null ? slot.address() : null,
                     version.content().place() == ObjectVersion.DataLayout.PARTS ? body(version) : null,
                     new Decoder(stored).structBytes());
         }
@@ -80,6 +83,28 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
         @Override
         public CellAddress noncurrent(String order) {
             return older(order);
+        }
+    };
+
+    /** The format of the bucket index, for packs. */
+    public static final SmallVersionFormat SMALL_VERSIONS = new SmallVersionFormat() {
+        @Override
+        public SmallVersionFormat.@Nullable SmallVersion decode(Bytes stored) {
+            ObjectVersion version = ObjectVersion.CODEC.fromBytes(stored);
+            return version.isSmall()
+                    ? new SmallVersionFormat.SmallVersion(
+                            version.order(),
+                            version.id(),
+                            version.storageClass(),
+                            (int) version.size(),
+                            version.content().slot())
+                    : null;
+        }
+
+        @Override
+        public Bytes withSlot(Bytes version, PackSlot slot) {
+            return ObjectVersion.CODEC.toBytes(
+                    ObjectVersion.CODEC.fromBytes(version).packed(slot));
         }
     };
 

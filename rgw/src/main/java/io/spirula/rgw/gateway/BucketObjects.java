@@ -1,5 +1,7 @@
 package io.spirula.rgw.gateway;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.ByteSource;
@@ -35,6 +37,7 @@ public final class BucketObjects {
     private final BucketIndex index;
     private final QuotaEnforcer quotas;
     private final ActiveDownloads downloads;
+    private final Function<String, CompletableFuture<Boolean>> packRoom;
     private final @Nullable User sender;
     private @Nullable Origin origin;
 
@@ -61,6 +64,7 @@ public final class BucketObjects {
     }
 
     /**
+     * @param packRoom is {@link GatewayStorageLayer#awaitPackRoom}
      * @param sender the requesting user, if already loaded; the quota check uses it instead of reading the bucket's
      *     owner again
      */
@@ -70,7 +74,9 @@ public final class BucketObjects {
             BucketIndex index,
             QuotaEnforcer quotas,
             ActiveDownloads downloads,
+            Function<String, CompletableFuture<Boolean>> packRoom,
             @Nullable User sender) {
+        this.packRoom = packRoom;
         this.store = store;
         this.bucket = bucket;
         this.index = index;
@@ -84,7 +90,7 @@ public final class BucketObjects {
      * the attribute {@link ObjectAttributeNames#IMPORTED}. It never replaces a version that a client has written.
      */
     public BucketObjects importing(Origin from) {
-        BucketObjects view = new BucketObjects(store, bucket, index, quotas, downloads, sender);
+        BucketObjects view = new BucketObjects(store, bucket, index, quotas, downloads, packRoom, sender);
         view.origin = from;
         return view;
     }
@@ -95,7 +101,8 @@ public final class BucketObjects {
      * one that came after the check.
      */
     public BucketObjects requiring(Supplier<CompletableFuture<Void>> check) {
-        BucketObjects view = new BucketObjects(store, bucket, index.guardedBy(check), quotas, downloads, sender);
+        BucketObjects view =
+                new BucketObjects(store, bucket, index.guardedBy(check), quotas, downloads, packRoom, sender);
         view.origin = origin;
         return view;
     }
@@ -141,7 +148,12 @@ public final class BucketObjects {
         long length = draft.expectedLength();
         return counted(1, length, upload -> {
             BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), encryptor);
-            return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition, yields));
+            return writer.write(
+                    length,
+                    BlobWriter.INLINE_BYTES,
+                    data -> data.blob() != null
+                            ? insert(key, draft, data, condition, yields)
+                            : admitSmall(draft).thenCompose(unused -> insert(key, draft, data, condition, yields)));
         });
     }
 
@@ -152,11 +164,36 @@ public final class BucketObjects {
     public CompletableFuture<ObjectVersion> replaceMetadata(
             Bytes key, ObjectVersion old, NewObjectMetadata draft, Consumer<@Nullable ObjectVersion> condition) {
         Map<String, String> attributes = draft.attributes().apply(old.etag());
-        return index.replaceKeepingData(
-                key,
-                old,
-                condition,
-                (order, change) -> version(order, draft, attributes, old.size(), old.etag(), old.content()));
+        // A slot belongs to one version, so the new one takes the body back to the index.
+        CompletableFuture<Bytes> unpacked = old.content().slot() == null
+                ? completedFuture(Bytes.EMPTY)
+                : admitSmall(draft).thenCompose(unused -> smallBody(key, old));
+        return unpacked.thenCompose(body -> index.replaceKeepingData(key, old, condition, (order, change) -> {
+            if (!body.isEmpty()) {
+                change.put(BucketIndexEntry.body(old), body);
+            }
+            return version(
+                    order,
+                    draft,
+                    attributes,
+                    old.size(),
+                    old.etag(),
+                    old.unpacked().content());
+        }));
+    }
+
+    private CompletableFuture<Void> admitSmall(NewObjectMetadata draft) {
+        return packRoom.apply(draft.storageClass())
+                .thenAccept(hasRoom ->
+                        S3Error.SLOW_DOWN.throwIf(!hasRoom, "Too many small objects wait for the data pool."));
+    }
+
+    /**
+     * Returns the body of a {@linkplain ObjectVersion#isSmall small} version as it is stored, without decrypting it.
+     * Fails with {@link VersionReplacedException} if the version is gone.
+     */
+    public CompletableFuture<Bytes> smallBody(Bytes key, ObjectVersion version) {
+        return new ObjectDataReader(store, index, downloads, bucket.table()).smallBody(key, version);
     }
 
     /** Runs a write with its object count and size reserved against the quotas; see {@link QuotaEnforcer#upload}. */

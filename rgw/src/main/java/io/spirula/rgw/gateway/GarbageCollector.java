@@ -3,9 +3,14 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Futures;
+import io.spirula.common.store.LruMap;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.pack.PackNote;
+import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.ActiveDownloads.Row;
 import io.spirula.rgw.store.CellAddress;
@@ -258,10 +263,35 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
                                 new CellAddress(TableSection.DOUBTFUL, entry.column()),
                                 GarbageEntry.CODEC.fromBytes(entry.value()).blobs())))
                 .thenCompose(x -> collect(bucket, scan, due, true))
+                .thenCompose(result -> removePacks(scan, due, result))
                 .thenCompose(result -> scan.hasSkipped()
                         ? giveUpDamagedShards(bucket).thenApply(x -> result)
                         : CompletableFuture.completedFuture(result))
                 .exceptionally(BucketRegistry.ifRemoved(new Result(0, 0)));
+    }
+
+    /**
+     * Removes the packs of a deleted bucket, each of which a note or a task names. Counts those that may still appear
+     * as waiting.
+     */
+    private CompletableFuture<Result> removePacks(IntactShardScan scan, Instant due, Result others) {
+        BlobCounts tally = new BlobCounts();
+        tally.add(others);
+        Map<BlobAddress, CompletableFuture<Void>> removals = new LruMap<>(PAGE);
+        Function<BlobAddress, CompletableFuture<Void>> remove =
+                pack -> removals.computeIfAbsent(pack, new PackStore(store)::remove);
+        return each(
+                        scan,
+                        PackNote.SECTION,
+                        entry -> PackNote.of(entry) instanceof PackNote.Changed note
+                                ? remove.apply(note.pack())
+                                : CompletableFuture.allOf())
+                .thenCompose(unused -> each(scan, TableSection.PACK_QUEUE, entry -> {
+                    PackTask task = PackTask.of(entry);
+                    tally.waiting += task.mayAppearAfter(due) ? 1 : 0;
+                    return remove.apply(task.pack());
+                }))
+                .thenApply(unused -> tally.total());
     }
 
     /**

@@ -11,6 +11,10 @@ import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.message.AccessDeniedLog;
+import io.spirula.rgw.pack.PackIntake;
+import io.spirula.rgw.pack.PackNotingTable;
+import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.pack.SlotBacktraces;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.GatewayStore;
@@ -89,6 +93,7 @@ public final class GatewayStorageLayer {
     private volatile ObjectChangeObserver observer = ObjectChangeObserver.NONE;
     private volatile BiConsumer<Bucket, StoreException> storeErrors = (bucket, error) -> {};
     private final Optional<BacktraceStore> backtraces;
+    private volatile PackIntake packIntake = PackIntake.NONE;
     private final QuotaEnforcer quotas;
     private final RowUpdateQueues queues;
     private final ActiveDownloads downloads;
@@ -132,8 +137,13 @@ public final class GatewayStorageLayer {
         this.clock = clock;
         this.names = new IdGenerator(clock, random);
         this.garbageDelay = garbageDelay;
-        this.backtraces =
-                store.repair().map(driver -> new BacktraceStore(driver, BucketIndexEntry.FORMAT, clock, names::unique));
+        this.backtraces = store.repair()
+                .map(driver -> new BacktraceStore(
+                        driver,
+                        new SlotBacktraces(new PackStore(store), BucketIndexEntry.SMALL_VERSIONS),
+                        BucketIndexEntry.FORMAT,
+                        clock,
+                        names::unique));
         this.cacheCounters = main == null ? new CacheCounters() : main.cacheCounters;
         this.root =
                 new CachedTable(store.table(ROOT), store.notices(), clock, cacheCounters, BucketRegistry::isOnlyListed);
@@ -373,25 +383,51 @@ public final class GatewayStorageLayer {
         ObjectChangeObserver currentObserver = observer;
         MultisiteCallbacks zones = replication;
         BucketIndex index = new BucketIndex(
-                withBacktraces(new ThrottledTable(store.table(bucket.table()), throttle)),
+                withUpkeep(bucket.id(), new ThrottledTable(store.table(bucket.table()), throttle)),
                 queues.ofTable(bucket.id()),
                 names,
                 garbageDelay,
                 (kind, key, version, change) -> currentObserver.observe(bucket, cause, kind, key, version, change),
                 () -> zones.journal(bucket),
                 CompletableFuture::allOf);
-        return new BucketObjects(data.of(throttle, sender == null), bucket, index, quotas, downloads, sender);
+        return new BucketObjects(
+                data.of(throttle, sender == null), bucket, index, quotas, downloads, this::awaitPackRoom, sender);
     }
 
     /**
-     * Returns the table of a bucket's index. All changes of object versions must use it, because it keeps backtraces.
+     * Returns the table of a bucket's index. All changes of object versions must use it, because it keeps backtraces
+     * and the notes for packs.
      */
     public Table index(Bucket bucket) {
-        return withBacktraces(store.table(bucket.table()));
+        return withUpkeep(bucket.id(), store.table(bucket.table()));
     }
 
-    private Table withBacktraces(Table index) {
-        return backtraces.isEmpty() ? index : new BacktraceKeepingTable(index, backtraces.get(), background());
+    private Table withUpkeep(String bucketId, Table index) {
+        return backtraces.isEmpty()
+                ? index
+                : new PackNotingTable(
+                        new BacktraceKeepingTable(index, backtraces.get(), background()),
+                        store,
+                        BucketIndexEntry.SMALL_VERSIONS,
+                        clock,
+                        names.random(),
+                        version -> packIntake().add(bucketId, version));
+    }
+
+    /** Registers the receiver of the new small versions of all reactors. */
+    public void packThrough(PackIntake intake) {
+        main.packIntake = intake;
+    }
+
+    public PackIntake packIntake() {
+        return main.packIntake;
+    }
+
+    /** Waits until the index may take another small version of a storage class. Returns false after some seconds. */
+    public CompletableFuture<Boolean> awaitPackRoom(String storageClass) {
+        return packIntake().hasRoom(storageClass)
+                ? CompletableFuture.completedFuture(true)
+                : toMain.call(() -> packIntake().awaitRoom(storageClass));
     }
 
     /** Returns the backtraces of blobs, if the storage driver keeps them. */

@@ -1,10 +1,17 @@
 package io.spirula.rgw.gateway;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.DecryptedRange;
+import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.store.ActiveDownloads;
+import io.spirula.rgw.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 record ObjectDataReader(ObjectDataContext store, BucketIndex index, ActiveDownloads downloads, String table) {
     CompletableFuture<ByteSource> read(
             Bytes key, ObjectVersion version, @Nullable DataKey dataKey, long from, long length) {
-        return switch (version.content().place()) {
+        return switch (version.unpacked().content().place()) {
             case NONE -> CompletableFuture.completedFuture(ByteSource.EMPTY);
-            case INLINE -> index.body(key, version).thenApply(data -> inline(data, version, dataKey, from, length));
+            case INLINE, PACKED ->
+                smallBody(key, version).thenApply(data -> inline(data, version, dataKey, from, length));
             case BLOB -> {
                 List<BlobRef> blob = List.of(
                         java.util.Objects.requireNonNull(version.content().blob()));
@@ -36,6 +44,41 @@ record ObjectDataReader(ObjectDataContext store, BucketIndex index, ActiveDownlo
             }
             case PARTS -> index.parts(key, version).thenApply(parts -> ofParts(key, parts, dataKey, from, length));
         };
+    }
+
+    /**
+     * Returns the whole stored body of a small version, and follows it if it moves meanwhile. So no download depends on
+     * a pack, however slow it is. Fails with {@link VersionReplacedException} if the version is gone.
+     */
+    CompletableFuture<Bytes> smallBody(Bytes key, ObjectVersion version) {
+        PackSlot slot = version.content().slot();
+        if (version.size() == 0) {
+            return completedFuture(Bytes.EMPTY);
+        }
+        if (slot == null) {
+            return index.body(key, version)
+                    .exceptionallyCompose(
+                            FutureFailures.on(VersionReplacedException.class, () -> movedBody(key, version)));
+        }
+        return store.throttle()
+                .call(slot.length(), () -> new PackStore(store.driver()).body(slot))
+                .thenCompose(body -> body.isPresent() ? completedFuture(body.get()) : movedBody(key, version));
+    }
+
+    private CompletableFuture<Bytes> movedBody(Bytes key, ObjectVersion version) {
+        return index.find(key, version.id(), true).thenCompose(now -> {
+            if (now == null || !now.order().equals(version.order())) {
+                throw new VersionReplacedException();
+            }
+            if (now.content().equals(version.content())) {
+                PackSlot slot = now.content().slot();
+                throw new StoreException(
+                        slot == null
+                                ? "the bucket index lacks it"
+                                : "pack " + slot.pack().id() + " is damaged or lost at offset " + slot.offset());
+            }
+            return smallBody(key, now);
+        });
     }
 
     private static ByteSource inline(

@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.message.QueryParameters;
+import io.spirula.rgw.pack.PackSlot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +52,13 @@ public record ObjectVersion(
         /** The data is one blob. */
         BLOB,
         /** The data consists of multipart parts, listed in the version's cell of the section BODY. */
-        PARTS
+        PARTS,
+        /** The data is a slot of a pack. The version had the layout NONE or INLINE at first. */
+        PACKED
     }
 
     /**
-     * The location of a version's data: inline, in one blob, or in parts.
+     * The location of a version's data: inline, in one blob, in parts, or in a pack.
      *
      * @param blob the blob, if it is a single one
      * @param body the value of the version's cell in the section BODY, if it was read together with the version; it is
@@ -64,13 +67,14 @@ public record ObjectVersion(
     public record DataLocation(
             DataLayout place,
             @Nullable BlobRef blob,
+            @Nullable PackSlot slot,
             @Nullable Bytes body) {
-        public static final DataLocation NONE = new DataLocation(DataLayout.NONE, null, null);
-        static final DataLocation INLINE = new DataLocation(DataLayout.INLINE, null, null);
-        static final DataLocation PARTS = new DataLocation(DataLayout.PARTS, null, null);
+        public static final DataLocation NONE = new DataLocation(DataLayout.NONE, null, null, null);
+        static final DataLocation INLINE = new DataLocation(DataLayout.INLINE, null, null, null);
+        static final DataLocation PARTS = new DataLocation(DataLayout.PARTS, null, null, null);
 
         public static DataLocation of(BlobRef blob) {
-            return new DataLocation(DataLayout.BLOB, blob, null);
+            return new DataLocation(DataLayout.BLOB, blob, null, null);
         }
     }
 
@@ -203,9 +207,29 @@ public record ObjectVersion(
         return with(owner, otherClass, acl, attributes, otherContent);
     }
 
+    /** Returns whether this is an object without blobs of its own, which is in a pack or belongs in one. */
+    public boolean isSmall() {
+        return !deleteMarker && content.place != DataLayout.BLOB && content.place != DataLayout.PARTS;
+    }
+
+    /** Returns this version with its data in a pack. */
+    public ObjectVersion packed(PackSlot slot) {
+        return moved(storageClass, new DataLocation(DataLayout.PACKED, null, slot, null));
+    }
+
+    /** Returns this version with the layout that it had before it was packed, if it has been. */
+    public ObjectVersion unpacked() {
+        return content.slot == null ? this : moved(storageClass, size == 0 ? DataLocation.NONE : DataLocation.INLINE);
+    }
+
+    /** Returns whether both are the same version with the same metadata, even if its data has moved. */
+    public boolean isSameAs(@Nullable ObjectVersion other) {
+        return other != null && equals(other.moved(other.storageClass, content));
+    }
+
     /** Returns this version with its inline data or part list attached, which saves a later read. */
     ObjectVersion withBody(Bytes body) {
-        return moved(storageClass, new DataLocation(content.place, content.blob, body));
+        return moved(storageClass, new DataLocation(content.place, content.blob, content.slot, body));
     }
 
     public ObjectVersion withAcl(Bytes other) {
@@ -249,6 +273,8 @@ public record ObjectVersion(
         out.string(content.place.name());
         if (content.blob != null) {
             out.put(BlobRef.CODEC, content.blob);
+        } else if (content.slot != null) {
+            out.put(PackSlot.CODEC, content.slot);
         }
     }
 
@@ -270,6 +296,10 @@ public record ObjectVersion(
 
     private static DataLocation decodeContent(Decoder in) {
         DataLayout place = DataLayout.valueOf(in.string());
-        return new DataLocation(place, place == DataLayout.BLOB ? in.get(BlobRef.CODEC) : null, null);
+        return new DataLocation(
+                place,
+                place == DataLayout.BLOB ? in.get(BlobRef.CODEC) : null,
+                place == DataLayout.PACKED ? in.get(PackSlot.CODEC) : null,
+                null);
     }
 }

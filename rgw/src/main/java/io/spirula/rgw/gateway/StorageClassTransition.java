@@ -64,7 +64,7 @@ final class StorageClassTransition {
                         return current.moved(
                                 storageClass,
                                 single == null
-                                        ? version.content()
+                                        ? current.content()
                                         : DataLocation.of(requireNonNull(copies.get(single))));
                     }));
         });

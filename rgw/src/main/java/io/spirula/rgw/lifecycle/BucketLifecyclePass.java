@@ -226,7 +226,7 @@ final class BucketLifecyclePass {
     private static CompletableFuture<Void> requireUnchanged(BucketObjects objects, LifecycleCandidate candidate) {
         ObjectVersion listed = candidate.version();
         return objects.find(candidate.key(), candidate.latest() ? null : listed.id())
-                .thenAccept(now -> S3Error.PRECONDITION_FAILED.throwUnless(listed.equals(now)));
+                .thenAccept(now -> S3Error.PRECONDITION_FAILED.throwUnless(listed.isSameAs(now)));
     }
 
     /**
@@ -245,7 +245,7 @@ final class BucketLifecyclePass {
     private CompletableFuture<?> expire(BucketObjects objects, LifecycleCandidate candidate, Instant now) {
         ObjectVersion version = candidate.version();
         Consumer<@Nullable ObjectVersion> unchanged = present -> {
-            S3Error.PRECONDITION_FAILED.throwUnless(version.equals(present));
+            S3Error.PRECONDITION_FAILED.throwUnless(version.isSameAs(present));
         };
         if (candidate.latest() && !version.deleteMarker()) {
             return objects.expire(candidate.key(), unchanged);

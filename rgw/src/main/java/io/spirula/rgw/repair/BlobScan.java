@@ -12,6 +12,9 @@ import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.pack.PackEntry;
+import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
@@ -151,11 +154,51 @@ final class BlobScan {
         return backtraces
                 .driver()
                 .listBlobs(place, BlobOwner.idPrefix(bucket.id()), at.cursor)
-                .thenCompose(page -> AsyncLoop.each(page.ids(), PARALLEL, id -> note(new BlobAddress(place, id)))
+                .thenCompose(page -> AsyncLoop.each(
+                                page.ids(),
+                                PARALLEL,
+                                id -> PackSlot.isPack(id)
+                                        ? notePack(new BlobAddress(place, id))
+                                        : note(new BlobAddress(place, id)))
                         .thenCompose(x -> {
                             progress.advance("data objects scanned", page.examined());
                             return save(at, at.after(page, progress.skippedBlobs()));
                         }));
+    }
+
+    private boolean isLost(Bytes key) {
+        return ranges.stream().anyMatch(lost -> lost.range().contains(key));
+    }
+
+    private CompletableFuture<Void> notePack(BlobAddress address) {
+        return ScannedPack.read(gateway.store(), bucket, address, progress).thenCompose(found -> {
+            ScannedPack pack = found.orElse(null);
+            if (pack == null) {
+                return CompletableFuture.allOf();
+            }
+            List<PackEntry> lost =
+                    pack.entries().stream().filter(entry -> isLost(entry.key())).toList();
+            return CompletableFuture.allOf(
+                    AsyncLoop.each(lost, PARALLEL, entry -> scratch.commit(SlotNote.of(pack.state(), entry))),
+                    remind(pack));
+        });
+    }
+
+    /**
+     * Leaves a {@link ScannedPack#reminder} at the first key of a pack that needs work, or a note if that key is lost.
+     */
+    private CompletableFuture<Boolean> remind(ScannedPack pack) {
+        if (pack.state().isPristine() && !PackSettings.DEFAULT.isSmall(pack.entries())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        Bytes key = pack.entries().getFirst().key();
+        BlobAddress address = pack.state().address();
+        return isLost(key)
+                ? scratch.commit(new RowCompareAndSet(key)
+                        .put(new CellAddress(NOTES, Bytes.of(BLOB + address.id())), BlobAddress.CODEC.toBytes(address)))
+                : gateway.store()
+                        .table(bucket.table())
+                        .commit(ScannedPack.reminder(key, address).evenIfSealed());
     }
 
     private CompletableFuture<Void> note(BlobAddress blob) {
@@ -163,10 +206,7 @@ final class BlobScan {
                 .read(blob)
                 .thenCompose(backtrace -> {
                     BlobOwner owner = backtrace.owner();
-                    return owner == null
-                                    || !owner.bucketId().equals(bucket.id())
-                                    || ranges.stream()
-                                            .noneMatch(lost -> lost.range().contains(owner.key()))
+                    return owner == null || !owner.bucketId().equals(bucket.id()) || !isLost(owner.key())
                             ? CompletableFuture.completedFuture(Optional.<RowCompareAndSet>empty())
                             : RecordedVersion.read(backtraces, backtrace)
                                     .thenApply(found -> Optional.of(notes(owner.key(), blob, found.orElse(null))));

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.BucketIndexFormat;
+import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.GarbageEntry;
@@ -11,6 +12,7 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.StorageUsage;
+import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -41,7 +43,7 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
     /**
      * The result of a rebuild.
      *
-     * @param ranges the ranges of keys that were rebuilt. Their small objects and unfinished uploads are lost.
+     * @param ranges the ranges of keys that were rebuilt. Their unpacked objects and unfinished uploads are lost.
      * @param versions the number of restored versions
      */
     public record RebuildResult(List<DamagedRange> ranges, long versions) {
@@ -185,7 +187,10 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
     /** Gives up a doubtful object, and queues its data for garbage collection. */
     public CompletableFuture<Boolean> delete(DoubtfulObject doubt) {
         RowCompareAndSet change = new RowCompareAndSet(doubt.key()).remove(doubt.cell(), doubt.toBytes());
-        if (!doubt.blobs().isEmpty()) {
+        if (doubt.blobs().stream().map(BlobRef::address).anyMatch(PackSlot::isSlot)) {
+            change.addAll(ScannedPack.reminder(
+                    doubt.key(), PackSlot.packOf(doubt.blobs().getFirst().address())));
+        } else if (!doubt.blobs().isEmpty()) {
             GarbageEntry garbage = new GarbageEntry(gateway.clock().now().plus(gateway.garbageDelay()), doubt.blobs());
             change.put(GarbageEntry.cell(gateway.uniqueName()), GarbageEntry.CODEC.toBytes(garbage));
         }

@@ -14,6 +14,7 @@ import io.spirula.rgw.gateway.GarbageEntry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
+import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.repair.DoubtfulObject.Reason;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -101,7 +102,12 @@ final class LostEntrySearch {
                         .driver()
                         .listBlobs(place, BlobOwner.idPrefix(bucket.id()), cursor)
                         .thenCompose(page -> AsyncLoop.each(
-                                        page.ids(), PARALLEL, id -> compare(new BlobAddress(place, id)))
+                                        page.ids(),
+                                        PARALLEL,
+                                        id -> PackSlot.isPack(id)
+                                                ? new PackComparison(gateway, backtraces, bucket, progress)
+                                                        .run(new BlobAddress(place, id))
+                                                : compare(new BlobAddress(place, id)))
                                 .thenApply(x -> {
                                     progress.advance("data objects scanned", page.examined());
                                     return Optional.ofNullable(page.next());

@@ -1,7 +1,10 @@
 package io.spirula.rgw.repair;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.backtrace.Backtrace;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
@@ -13,15 +16,22 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.gateway.ObjectChangeObserver.ObjectChangeKind;
 import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.pack.PackState;
+import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.repair.DoubtfulObject.Reason;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreRepair.RangeRebuild;
 import io.spirula.rgw.store.Table;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +68,12 @@ final class RangeRestoration {
     private boolean hasDeletedNull;
     private String oldestOrder = "";
 
+    /** The sort key of the last version about which a slot has decided. Its slots in older packs do not count. */
+    private String decidedOrder = "";
+
+    /** The key's versions that have only {@linkplain PackState#isTentative tentative} slots so far, by sort key. */
+    private final Map<String, FoundBlob> tentative = new TreeMap<>();
+
     RangeRestoration(
             GatewayStorageLayer gateway,
             BacktraceStore backtraces,
@@ -81,21 +97,59 @@ final class RangeRestoration {
     }
 
     private CompletableFuture<Void> restorePage(List<Table.Entry> notes) {
-        List<CompletableFuture<Optional<FoundBlob>>> reads = new ArrayList<>();
+        // The reads start at once, and the steps that use them run in order.
+        List<Supplier<CompletableFuture<Void>>> steps = new ArrayList<>();
+        Map<BlobAddress, CompletableFuture<Optional<PackState>>> packs = new HashMap<>();
         for (Table.Entry note : notes) {
             if (note.value().isEmpty()) {
                 lastClaim = note.column();
                 continue;
             }
             BlobAddress blob = BlobAddress.CODEC.fromBytes(note.value());
-            if (!lastClaim.equals(BlobScan.claim(blob.id()))) {
-                reads.add(read(blob, note.column().utf8()));
+            if (PackSlot.isPack(blob.id())) {
+                steps.add(() ->
+                        beginKey(note.row()).thenCompose(unused -> target.write(ScannedPack.reminder(key, blob))));
+            } else if (PackSlot.isSlot(blob)) {
+                CompletableFuture<Optional<PackState>> read =
+                        packs.computeIfAbsent(PackSlot.packOf(blob), new PackStore(gateway.store())::state);
+                steps.add(() -> beginKey(note.row())
+                        .thenCompose(unused -> read)
+                        .thenCompose(found -> found.map(
+                                        pack -> restoreSlot(pack, SlotNote.CODEC.fromBytes(note.value())))
+                                .orElseGet(CompletableFuture::allOf)));
+            } else if (!lastClaim.equals(BlobScan.claim(blob.id()))) {
+                CompletableFuture<Optional<FoundBlob>> read =
+                        read(blob, note.column().utf8());
+                steps.add(
+                        () -> read.thenCompose(found -> found.map(this::restore).orElseGet(CompletableFuture::allOf)));
             }
         }
-        progress.advance("blobs processed", reads.size());
-        return AsyncLoop.each(
-                reads,
-                read -> read.thenCompose(found -> found.map(this::restore).orElseGet(CompletableFuture::allOf)));
+        progress.advance("blobs processed", steps.size());
+        return AsyncLoop.each(steps, Supplier::get);
+    }
+
+    /** Restores a version from the newest of its slots to which the index is known to have referred. */
+    private CompletableFuture<Void> restoreSlot(PackState pack, SlotNote note) {
+        int number = PackSlot.numberOf(note.slot());
+        Backtrace backtrace = pack.backtrace(number, note.written());
+        return RecordedVersion.read(backtraces, backtrace).thenCompose(recorded -> {
+            if (recorded.isEmpty() || recorded.get().version().order().equals(decidedOrder)) {
+                return CompletableFuture.allOf();
+            }
+            String order = recorded.get().version().order();
+            FoundBlob found = new FoundBlob(note.slot(), requireNonNull(backtrace.owner()), recorded);
+            if (pack.isTentative(number)) {
+                tentative.putIfAbsent(order, found);
+                return CompletableFuture.allOf();
+            }
+            tentative.remove(order);
+            decidedOrder = order;
+            return restore(found, recorded.get());
+        });
+    }
+
+    private CompletableFuture<Void> beginKey(Bytes next) {
+        return next.equals(key) ? CompletableFuture.allOf() : endKey().thenRun(() -> key = next.compact());
     }
 
     /**
@@ -124,13 +178,10 @@ final class RangeRestoration {
     }
 
     private CompletableFuture<Void> restore(FoundBlob found) {
-        Bytes next = found.owner.key();
-        return (next.equals(key) ? CompletableFuture.allOf() : endKey()).thenCompose(x -> {
-            key = next;
-            return found.recorded.isEmpty()
-                    ? keep(found, Reason.UNCLAIMED_DATA, "", List.of(found.bound()))
-                    : restore(found, found.recorded.get());
-        });
+        return beginKey(found.owner.key())
+                .thenCompose(x -> found.recorded.isEmpty()
+                        ? keep(found, Reason.UNCLAIMED_DATA, "", List.of(found.bound()))
+                        : restore(found, found.recorded.get()));
     }
 
     private CompletableFuture<Void> restore(FoundBlob found, RecordedVersion recorded) {
@@ -143,7 +194,9 @@ final class RangeRestoration {
                 addTombstone(version, change);
             }
             return target.write(
-                    change.put(GarbageEntry.cell(gateway.uniqueName()), GarbageEntry.CODEC.toBytes(garbage)));
+                    version.isSmall()
+                            ? change
+                            : change.put(GarbageEntry.cell(gateway.uniqueName()), GarbageEntry.CODEC.toBytes(garbage)));
         }
         if (recorded.blobs().isEmpty()) {
             return keep(found, Reason.PARTS_MISSING, version.id(), blobs);
@@ -213,12 +266,29 @@ final class RangeRestoration {
     /** Lists blobs as doubtful. Marks the backtrace first, so that a later rebuild has the same doubt. */
     private CompletableFuture<Void> keep(FoundBlob found, Reason reason, String versionId, List<BlobRef> blobs) {
         DoubtfulObject doubt = new DoubtfulObject(key, found.address.id(), reason, versionId, blobs);
+        RowCompareAndSet change = PackSlot.isSlot(found.address)
+                ? ScannedPack.reminder(key, PackSlot.packOf(found.address))
+                : new RowCompareAndSet(key);
         return backtraces
                 .markDoubtful(found.address)
-                .thenCompose(x -> target.write(new RowCompareAndSet(key).put(doubt.cell(), doubt.toBytes())));
+                .thenCompose(x -> target.write(change.put(doubt.cell(), doubt.toBytes())));
     }
 
     private CompletableFuture<Void> endKey() {
+        List<FoundBlob> undecided = List.copyOf(tentative.values());
+        tentative.clear();
+        decidedOrder = "";
+        return AsyncLoop.each(
+                        undecided,
+                        found -> keep(
+                                found,
+                                Reason.CHANGE_INTERRUPTED,
+                                found.recorded.orElseThrow().version().id(),
+                                List.of(found.bound())))
+                .thenCompose(unused -> writeEntry());
+    }
+
+    private CompletableFuture<Void> writeEntry() {
         BucketIndexEntry complete = entry;
         entry = null;
         hasNull = false;

@@ -7,6 +7,8 @@ import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
+import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import java.util.List;
@@ -40,10 +42,16 @@ record RecordedVersion(
 
     /** Returns the version's blobs in order, or none if its list of parts cannot be read. */
     List<BlobRef> blobs() {
-        BlobRef single = version.content().blob();
+        PackSlot slot = version.content().slot();
+        BlobRef single = slot == null ? version.content().blob() : referenceTo(slot);
         return single != null
                 ? List.of(single)
                 : parts.stream().map(UploadedPart::blob).toList();
+    }
+
+    /** Returns a reference to the backtrace of a slot. It has no pieces, so garbage collection removes nothing. */
+    static BlobRef referenceTo(PackSlot slot) {
+        return new BlobRef(slot.pack().place(), slot.address().id(), 0, BlobStore.PIECE_BYTES);
     }
 
     RecordedVersion withoutParts() {

@@ -4,12 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.gateway.ObjectChangeObserver;
 import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -136,6 +138,13 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
                     if (item == null || item.version() == null) {
                         return completedFuture(
                                 item == null ? null : new VersionTransfer(item, Bytes.EMPTY, 0, List.of()));
+                    }
+                    if (item.version().content().slot() != null) {
+                        return gateway.objects(bucket)
+                                .smallBody(key, item.version())
+                                .thenCompose(body -> shipment(item, body, first, List.of()))
+                                .exceptionallyCompose(FutureFailures.on(
+                                        VersionReplacedException.class, () -> ship(key, id, first, maxBytes)));
                     }
                     List<CompletableFuture<Bytes>> reads = new ArrayList<>();
                     Iterator<VersionTransfer.BlobPieceId> pieces = VersionTransfer.BlobPieceId.from(

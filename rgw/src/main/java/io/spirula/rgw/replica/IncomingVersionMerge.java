@@ -83,9 +83,20 @@ final class IncomingVersionMerge {
             return edit(stored, joined, version);
         }
         return switch (version.content().place()) {
-            case NONE, INLINE -> replace(stored, joined, shipment.body(), stored.change());
+            case NONE, INLINE, PACKED ->
+                admit(version).thenCompose(unused -> replace(stored, joined, shipment.body(), stored.change()));
             case BLOB, PARTS -> receive(stored, version);
         };
+    }
+
+    private CompletableFuture<Void> admit(ObjectVersion version) {
+        return version.deleteMarker()
+                ? CompletableFuture.allOf()
+                : gateway.awaitPackRoom(version.storageClass()).thenAccept(hasRoom -> {
+                    if (!hasRoom) {
+                        throw new StoreException("too many small objects wait for the data pool");
+                    }
+                });
     }
 
     private CompletableFuture<AttemptOutcome<Long>> edit(

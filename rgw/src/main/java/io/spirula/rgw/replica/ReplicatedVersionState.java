@@ -121,7 +121,7 @@ public record ReplicatedVersionState(
     private void encode(Encoder out) {
         out.bytes(key).bool(version != null);
         if (version != null) {
-            out.put(ObjectVersion.CODEC, version);
+            out.put(ObjectVersion.CODEC, version.unpacked()); // Each zone has its own packs, or none.
         } else {
             out.string(id).string(order).string(locked);
         }
@@ -130,7 +130,7 @@ public record ReplicatedVersionState(
     private static ReplicatedVersionState decode(Decoder in) {
         Bytes key = in.bytes().compact();
         return in.bool()
-                ? of(key, in.get(ObjectVersion.CODEC))
+                ? of(key, in.get(ObjectVersion.CODEC).unpacked())
                 : new ReplicatedVersionState(key, in.string(), in.string(), in.string(), null);
     }
 }

@@ -87,8 +87,8 @@ public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
                                 UploadedPart.all(parts).stream()
                                         .map(UploadedPart::blob)
                                         .toList()));
-            case INLINE ->
-                body(range).thenApply(data -> {
+            case INLINE, PACKED ->
+                gateway.objects(bucket).smallBody(range.key, version).thenApply(data -> {
                     CRC32C crc = new CRC32C();
                     crc.update(data.asReadOnlyBuffer());
                     return new Outcome(true, crc.getValue(), false, "");

@@ -16,6 +16,7 @@ public final class RowCompareAndSet {
     private final Map<CellAddress, Optional<Bytes>> expected = new LinkedHashMap<>();
     private final Map<CellAddress, Optional<Bytes>> values = new LinkedHashMap<>();
     private final Map<String, Long> counters = new TreeMap<>();
+    private final Map<CellAddress, Integer> removedBytes = new LinkedHashMap<>();
     private boolean ignoresSeal;
 
     public RowCompareAndSet(Bytes row) {
@@ -54,10 +55,22 @@ public final class RowCompareAndSet {
         return replace(cell, value, null);
     }
 
+    /** Removes a cell whose value has this size, which a driver needs for the size of its shard. */
+    public RowCompareAndSet removeOfSize(CellAddress cell, int bytes) {
+        removedBytes.put(cell, bytes);
+        return remove(cell);
+    }
+
+    /** Returns the size that {@link #removeOfSize} has given for a cell, or 0. */
+    public int removedBytes(CellAddress cell) {
+        return removedBytes.getOrDefault(cell, 0);
+    }
+
     /** Adds the preconditions, writes and counter increments of another change of the same row. */
     public void addAll(RowCompareAndSet other) {
         expected.putAll(other.expected);
         values.putAll(other.values);
+        removedBytes.putAll(other.removedBytes);
         other.counters.forEach(this::add);
     }
 

@@ -129,4 +129,10 @@ public interface StoreRepair {
 
     /** Changes the attributes of a blob. Returns false if a precondition does not hold or the blob does not exist. */
     CompletableFuture<Boolean> changeAttributes(String place, String id, AttributeChange change);
+
+    /**
+     * Changes attributes like {@link #changeAttributes}, and atomically replaces the blob's first piece. A full pool
+     * accepts this if the piece becomes shorter.
+     */
+    CompletableFuture<Boolean> replacePiece(String place, String id, Bytes data, AttributeChange change);
 }

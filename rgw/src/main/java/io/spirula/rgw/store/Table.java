@@ -2,7 +2,9 @@ package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
+import io.spirula.common.stream.AsyncLoop;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,6 +80,15 @@ public interface Table {
 
     /** Reads several cells of one row atomically. Cells without a value are absent from the result. */
     CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells);
+
+    /** Reads cells of several rows, each row atomically. A driver may join the reads. The result has every row. */
+    default CompletableFuture<Map<Bytes, Map<CellAddress, Bytes>>> readRows(Map<Bytes, Set<CellAddress>> rows) {
+        Map<Bytes, Map<CellAddress, Bytes>> found = new HashMap<>();
+        return AsyncLoop.each(
+                        rows.entrySet(),
+                        row -> read(row.getKey(), row.getValue()).thenAccept(cells -> found.put(row.getKey(), cells)))
+                .thenApply(unused -> found);
+    }
 
     /** Returns the decoded value of a cell, or null if it has none. */
     default <T> CompletableFuture<@Nullable T> find(Bytes row, CellAddress cell, Function<Bytes, T> decode) {

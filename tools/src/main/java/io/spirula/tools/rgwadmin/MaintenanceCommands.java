@@ -9,6 +9,8 @@ import io.spirula.rgw.admin.UsageDocument;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
+import io.spirula.rgw.packer.PackMaintenance;
+import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.s3.object.HttpTime;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.store.StorageClassPlacement;
@@ -38,10 +40,7 @@ final class MaintenanceCommands {
 
     static void addTo(Map<String, AdminSubcommand> commands) {
         commands.put("gc list", MaintenanceCommands::listGarbage);
-        commands.put(
-                "gc process",
-                s -> AdminInvocation.await(
-                        s.gateway().garbageCollector().collect(s.parameters().isOn("include-all"))));
+        commands.put("gc process", MaintenanceCommands::collectGarbage);
         commands.put("bucket scrub", MaintenanceCommands::scrub);
         commands.put("lc list", MaintenanceCommands::listLifecycles);
         commands.put("lc process", MaintenanceCommands::processLifecycles);
@@ -80,6 +79,16 @@ final class MaintenanceCommands {
         SortedMap<String, String> pools = new TreeMap<>(before.pools());
         pools.compute(name, (x, old) -> pool);
         ZoneCommands.printZone(session, new StorageClassPlacement(pools));
+    }
+
+    private static void collectGarbage(AdminInvocation session) {
+        boolean all = session.parameters().isOn("include-all");
+        PackMaintenance packs = new PackMaintenance(session.gateway(), PackSettings.of(session.config()));
+        try {
+            AdminInvocation.await(session.gateway().garbageCollector().collect(all));
+        } finally {
+            AdminInvocation.await(all ? packs.runAllNow() : packs.run());
+        }
     }
 
     private static void listGarbage(AdminInvocation session) {

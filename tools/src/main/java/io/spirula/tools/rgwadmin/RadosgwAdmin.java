@@ -23,6 +23,8 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.HttpZoneTransport;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.packer.PackSettings;
+import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.file.FileStore;
@@ -295,13 +297,18 @@ public final class RadosgwAdmin {
     /** Runs a command on an open store, whose futures complete on {@code reactor}. */
     static void runOn(GatewayStore store, NettyReactor reactor, Config config, Consumer<MultisiteAgent> command) {
         try (HttpZoneTransport otherZones = new HttpZoneTransport(reactor, config.get(RGW_VERIFY_SSL))) {
-            command.accept(AdminInvocation.await(GatewayStorageLayer.open(
+            MultisiteAgent site = AdminInvocation.await(GatewayStorageLayer.open(
                             store,
                             reactor.clock(),
                             new SecureRandom(),
                             config.get(RGW_GC_OBJ_MIN_WAIT),
                             EncryptionSettings.DEFAULT)
-                    .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, SyncLimits.DEFAULT))));
+                    .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, SyncLimits.DEFAULT)));
+            // An import writes small objects as fast as a gateway does.
+            Packer packer = Packer.start(site.gateway(), reactor, PackSettings.of(config));
+            try (packer) {
+                command.accept(site);
+            }
         }
     }
 }

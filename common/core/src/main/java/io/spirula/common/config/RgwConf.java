@@ -151,6 +151,24 @@ public final class RgwConf {
             .services("rgw")
             .seeAlso("rgw_enable_ops_log")
             .about("file of the ops log; standard output if empty");
+    public static final Setting<Duration> RGW_PACK_DELAY = ALL.seconds("rgw_pack_delay", INT, 5)
+            .min("0")
+            .max("86400")
+            .services("rgw")
+            .flags("startup")
+            .about("seconds for which a small object waits in the index for others to fill its pack");
+    public static final Setting<Duration> RGW_PACK_ERASE_WITHIN = ALL.seconds("rgw_pack_erase_within", INT, 604_800)
+            .min("1")
+            .max("31536000")
+            .services("rgw")
+            .flags("startup")
+            .about("seconds within which the bytes of a deleted object leave a pack that is not sparse");
+    public static final Setting<Long> RGW_PACK_MAX_BACKLOG = ALL.integer("rgw_pack_max_backlog", SIZE, 128L << 20)
+            .min("65536")
+            .max("1073741824")
+            .services("rgw")
+            .flags("startup")
+            .about("size of the unpacked objects of a gateway and pool from which small uploads wait");
     public static final Setting<Long> RGW_REACTORS = ALL.integer("rgw_reactors", INT, 0)
             .min("0")
             .max("64")

@@ -8,6 +8,7 @@ import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.StorageUsage;
+import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
@@ -57,6 +58,7 @@ final class GatewayWorkload {
             GatewayPools.DATA));
 
     final OperationTracker board;
+    final PackSettings packs;
     private final SplittableRandom random;
     final List<SimGateway> sessions = new ArrayList<>();
     final List<WorkloadObject> targets = new ArrayList<>();
@@ -111,6 +113,14 @@ final class GatewayWorkload {
         RadosStoreSettings settings = RadosStoreSettings.DEFAULT
                 .withShardBytes(4096L << random.nextInt(4))
                 .withTakeover(Duration.ofMillis(random.nextInt(500, 5_000)));
+        packs = gateways == 0
+                ? PackSettings.DEFAULT
+                : new PackSettings(
+                        8192 << random.nextInt(6),
+                        Duration.ofMillis(random.nextInt(2_000)),
+                        65_536L << random.nextInt(6),
+                        Duration.ofSeconds(random.nextInt(1, 10)),
+                        Duration.ofMillis(random.nextInt(1_500)));
         for (int i = 0; i < gateways; i++) {
             sessions.add(new SimGateway(i, cluster, random.split(), this, settings));
         }
@@ -314,6 +324,7 @@ final class GatewayWorkload {
         Map<WorkloadObject, ObjectContent> objects = new LinkedHashMap<>();
         SimGateway last = sessions.getLast();
         S3Client client = last.client();
+        sessions.forEach(SimGateway::stopPacking);
         return completeDeletions(client)
                 .thenCompose(x -> AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> abortUploads(client, bucket)))
                 .thenCompose(x -> AsyncLoop.each(sessions, session -> readAll(session, objects)))
@@ -321,17 +332,21 @@ final class GatewayWorkload {
                 .thenCompose(x -> compareUsage(last, objects))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, GatewayPools.DATA, objects))
+                .thenCompose(x ->
+                        random.nextBoolean() ? new PackCheck(this, objects).run(operator) : CompletableFuture.allOf())
                 .thenCompose(x -> readAll(last, objects))
                 .thenCompose(x -> new LostIndexCheck(this, random.split(), objects).run(operator))
                 .thenCompose(x -> compareLists(client, objects))
                 .thenCompose(x -> compareUsage(last, objects))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, GatewayPools.DATA, objects))
+                .thenCompose(x -> new PackCheck(this, objects).run(operator))
                 .thenCompose(x -> AsyncLoop.each(targets, target -> delete(client, target.path())))
                 .thenCompose(x -> compareUsage(last, Map.of()))
                 .thenCompose(x -> AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, GatewayPools.DATA, Map.of()))
+                .thenCompose(x -> new PackCheck(this, Map.of()).run(operator))
                 .thenCompose(x -> comparePool(operator, GatewayPools.INDEX, Map.of()));
     }
 
@@ -429,7 +444,7 @@ final class GatewayWorkload {
 
     /**
      * Checks that a pool has exactly as many RADOS objects as the given S3 objects need, so that none has leaked.
-     * Earlier reads have shown that none is missing.
+     * Earlier reads have shown that none is missing. {@link PackCheck} checks the packs.
      */
     private static CompletableFuture<Void> comparePool(
             Rados operator, String pool, Map<WorkloadObject, ObjectContent> objects) {
@@ -439,7 +454,10 @@ final class GatewayWorkload {
                 .ioCtx(pool)
                 .thenCompose(io -> names(io.async(), ObjectCursor.START, new ArrayList<>()))
                 .thenAccept(names -> {
-                    if (names.size() != expected) {
+                    if (names.stream()
+                                    .filter(name -> PackCheck.packOf(name) == null)
+                                    .count()
+                            != expected) {
                         throw new SimulationFailure("pool " + pool + " has " + names + " instead of " + expected
                                 + " objects for " + objects.keySet());
                     }

@@ -6,6 +6,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -24,16 +25,18 @@ import java.util.random.RandomGenerator;
 /**
  * The last step of the gateways' workload: removes some shards of the main bucket's index, and rebuilds them from the
  * backtraces that the faults have left. Before the rebuild, a key has its object or fails with a server error. After
- * it, a key has its object, or none if that was small and in a lost shard or is reported as doubtful. No deleted or
- * replaced object may return.
+ * it, a key has its object, or none if that was small, unpacked and in a lost shard or is reported as doubtful. No
+ * deleted or replaced object may return.
  */
 final class LostIndexCheck {
     private final GatewayWorkload work;
     private final RandomGenerator random;
     private final SimGateway session;
+    private final boolean packsNewObjects;
     private final List<WorkloadObject> targets;
     private final Map<WorkloadObject, ObjectContent> objects;
     private final Set<WorkloadObject> unavailable = new HashSet<>();
+    private final Set<WorkloadObject> packed = new HashSet<>();
     private final Set<Bytes> doubtful = new HashSet<>();
 
     /** The objects that were written after the faults, about which a rebuild must have no doubt. */
@@ -49,6 +52,7 @@ final class LostIndexCheck {
         this.random = random;
         this.objects = objects;
         session = work.sessions.getLast();
+        packsNewObjects = random.nextInt(3) == 0;
         targets = work.targets(GatewayWorkload.MAIN);
     }
 
@@ -58,6 +62,7 @@ final class LostIndexCheck {
                 .find("", GatewayWorkload.MAIN.substring(1))
                 .thenApply(Objects::requireNonNull)
                 .thenCompose(bucket -> leaveGarbage()
+                        .thenCompose(x -> AsyncLoop.each(targets, target -> noteIfPacked(bucket, target)))
                         .thenCompose(x -> loseShards(operator, bucket))
                         .thenCompose(x -> AsyncLoop.each(targets, this::readDamaged))
                         .thenCompose(x -> rebuild(bucket)));
@@ -98,7 +103,17 @@ final class LostIndexCheck {
         certain.add(target);
         return writer.client()
                 .send("PUT", target.path(), content.body())
-                .thenAccept(answer -> answer.expect(200, "a PUT"));
+                .thenAccept(answer -> answer.expect(200, "a PUT"))
+                .thenCompose(_ -> packsNewObjects
+                        ? new PackMaintenance(writer.gateway(), work.packs).runAllNow()
+                        : CompletableFuture.allOf());
+    }
+
+    private CompletableFuture<Boolean> noteIfPacked(Bucket bucket, WorkloadObject target) {
+        return session.gateway()
+                .objects(bucket)
+                .find(target.name(), null)
+                .thenApply(version -> version != null && version.content().slot() != null && packed.add(target));
     }
 
     private CompletableFuture<Void> loseShards(Rados operator, Bucket bucket) {
@@ -145,7 +160,8 @@ final class LostIndexCheck {
         ObjectContent content = objects.get(target);
         boolean mayBeGone = wasLost
                 && content != null
-                && (content.pieces() == 0 || doubtful.contains(target.name()) && !certain.contains(target));
+                && (content.pieces() == 0 && !packed.contains(target)
+                        || doubtful.contains(target.name()) && !certain.contains(target));
         return session.client().send("GET", target.path()).thenAccept(answer -> {
             if (mayBeGone && answer.status() == 404) {
                 objects.remove(target);

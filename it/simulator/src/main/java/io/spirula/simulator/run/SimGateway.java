@@ -14,6 +14,8 @@ import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectChangeObserver;
 import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.packer.PackMaintenance;
+import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
@@ -53,6 +55,8 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     private static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
 
     private static final int COLLECTION_MILLIS = 4_000;
+    private static final int COMPACTION_MILLIS = 2_000;
+    private static final int LONGEST_PAUSE_MILLIS = 4_000;
     private static final int PAUSE_MILLIS = 150;
     private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -76,6 +80,8 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     private boolean hasStranger;
     private int inProgress;
     private boolean collecting;
+    private boolean compacting;
+    private @Nullable Packer packer;
     private boolean downloading;
 
     SimGateway(
@@ -91,7 +97,10 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         int count = cluster.simulation().hasTenants() ? random.nextInt(1, 4) : 1;
         return AsyncLoop.whileTrue(
                         () -> openReactor(count).thenApply(opened -> reactors.add(opened) && reactors.size() < count))
-                .thenRun(() -> running = reactors.getFirst());
+                .thenRun(() -> {
+                    packer = Packer.start(gateway(), host, work.packs);
+                    running = reactors.getFirst();
+                });
     }
 
     private CompletableFuture<ServingReactor> openReactor(int count) {
@@ -144,6 +153,49 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         think();
         collect();
         keepDownloads();
+        compact();
+    }
+
+    /** Maintains the packs now and then, and sometimes as the operator's command does, which respects no lease. */
+    private void compact() {
+        host.schedule(Duration.ofMillis(random.nextInt(COMPACTION_MILLIS)), () -> {
+            if (!stopped) {
+                compacting = true;
+                PackMaintenance packs = new PackMaintenance(gateway(), work.packs);
+                mayInterruptSoon();
+                cluster.simulation()
+                        .whenDone(random.nextInt(3) == 0 ? packs.runAllNow() : packs.run(), (unused, error) -> {
+                            if (error != null && !(Futures.cause(error) instanceof StoreException)) {
+                                throw new SimulationFailure(
+                                        host + " cannot maintain packs: " + error, Futures.cause(error));
+                            }
+                            compacting = false;
+                            compact();
+                        });
+            }
+        });
+    }
+
+    /** Sometimes pauses or kills the gateway within the next round trips. An only gateway does not pause. */
+    private void mayInterruptSoon() {
+        int kind = random.nextInt(12);
+        host.schedule(Duration.ofNanos(random.nextLong(1_000_000L << random.nextInt(3, 10))), () -> {
+            if (kind == 0 && !stopped) {
+                crashAndRestart();
+            } else if (kind < 4 && !stopped && work.sessions.size() > 1) {
+                host.stall(Duration.ofMillis(random.nextInt(LONGEST_PAUSE_MILLIS)));
+            }
+        });
+    }
+
+    private void crashAndRestart() {
+        crash();
+        cluster.later(Duration.ofNanos(random.nextLong(3_000_000_000L)), this::restart);
+    }
+
+    /** Leaves all further packing to the checks at the end of the run. */
+    void stopPacking() {
+        Objects.requireNonNull(packer).close();
     }
 
     private void keepDownloads() {
@@ -165,7 +217,11 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
 
     @Override
     boolean isIdle() {
-        return running != null && inProgress == 0 && !collecting;
+        return running != null
+                && inProgress == 0
+                && !collecting
+                && !compacting
+                && (packer == null || packer.backlogVersions() == 0);
     }
 
     private void collect() {
@@ -186,8 +242,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
                 return;
             }
             if (inProgress > 0 && random.nextInt(STEPS_OF_A_PROCESS) == 0) {
-                crash();
-                cluster.later(Duration.ofNanos(random.nextLong(3_000_000_000L)), this::restart);
+                crashAndRestart();
                 return;
             }
             act();
@@ -447,6 +502,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
             hasStranger = false;
             inProgress = 0;
             collecting = false;
+            compacting = false;
             downloading = false;
         }
     }

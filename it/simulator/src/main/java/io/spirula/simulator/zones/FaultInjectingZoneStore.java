@@ -8,6 +8,7 @@ import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
@@ -146,6 +147,16 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
     @Override
     public Optional<StoreRepair> repair() {
         return zone.keepsBacktraces ? store.repair() : Optional.empty();
+    }
+
+    @Override
+    public StoreFormat format() {
+        return zone.keepsBacktraces ? store.format() : StoreFormat.V0_1;
+    }
+
+    @Override
+    public boolean isSamePool(String place, String other) {
+        return store.isSamePool(place, other);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
@@ -134,6 +135,8 @@ final class MultisiteSimulationRun {
                             realm.inBackground(
                                     "a garbage collection",
                                     site.gateway().garbageCollector().collect(false));
+                        } else if (site != null && site.gateway().backtraces().isPresent() && random.nextInt(20) == 0) {
+                            realm.inBackground("packing", new PackMaintenance(site.gateway()).runAllNow());
                         } else if (site != null && random.nextBoolean()) {
                             realm.inBackground("a request", request(site.gateway()));
                         }
@@ -352,6 +355,7 @@ final class MultisiteSimulationRun {
                             AsyncLoop.each(page.uploads(), entry -> uploads.abort(entry.key(), entry.upload())));
         }));
         realm.await(zone.gateway().garbageCollector().collect(true));
+        realm.await(new PackMaintenance(zone.gateway()).runAllNow());
     }
 
     private void checkLastWrites() {

@@ -71,6 +71,8 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
                 throw new SimulationFailure(name + " has other data than its client sent");
             }
             Stream.ofNullable(version.content().blob()).forEach(blob -> blobs.add(blob.id()));
+            Stream.ofNullable(version.content().slot())
+                    .forEach(slot -> blobs.add(slot.pack().id()));
             realm.await(objects.parts(entry.key(), version))
                     .forEach(part -> blobs.add(part.blob().id()));
         }

@@ -16,6 +16,7 @@ import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.iam.WebIdentitySettings;
 import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
 import io.spirula.rgw.store.GatewayStore;
@@ -74,7 +75,8 @@ public final class S3TestsGateway {
                 true,
                 true,
                 GatewayStorageLayer.MAX_PUT_BYTES,
-                null);
+                null,
+                PackSettings.DEFAULT);
         GatewayServer gateway =
                 GatewayServer.open(reactor, store(reactor, args), settings).join();
         GatewayStorageLayer objects = gateway.objects();

@@ -15,6 +15,7 @@ import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.GatewayServer;
 import io.spirula.rgw.daemon.GatewaySettings;
+import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
@@ -82,7 +83,8 @@ final class DiskGateway implements AutoCloseable {
                 true,
                 true,
                 usual.maxPutBytes(),
-                null);
+                null,
+                PackSettings.DEFAULT);
         GatewayServer server = await(GatewayServer.open(reactor, store, settings));
         started.push(server);
         started.push(http);

@@ -71,7 +71,7 @@ public record CopySource(
     /** Fails with {@link VersionReplacedException} if the header now names another version, or other metadata. */
     CompletableFuture<Void> requireUnchanged() {
         return objects.find(key, versionId).thenAccept(now -> {
-            if (!version.equals(now)) {
+            if (!version.isSameAs(now)) {
                 throw new VersionReplacedException();
             }
         });

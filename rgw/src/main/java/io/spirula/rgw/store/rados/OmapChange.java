@@ -53,7 +53,8 @@ final class OmapChange {
         for (Map.Entry<CellAddress, Optional<Bytes>> e : change.values().entrySet()) {
             Bytes key = OmapKeys.of(row, e.getKey());
             Bytes old = expected.getOrDefault(key, Bytes.EMPTY);
-            difference -= old.isEmpty() ? 0 : ShardCounters.weight(key, old);
+            int oldBytes = Math.max(old.size(), change.removedBytes(e.getKey()));
+            difference -= oldBytes == 0 ? 0 : ShardCounters.weight(key, Bytes.EMPTY) + oldBytes;
             if (e.getValue().isPresent()) {
                 Bytes value = OmapValues.encode(e.getValue().get());
                 difference += ShardCounters.weight(key, value);

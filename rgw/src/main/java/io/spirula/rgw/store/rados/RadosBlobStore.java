@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** Blobs in one pool. The piece with the number N of a blob ID is the object {@code ID.N}. */
 record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<AsyncIoCtx>> pool) implements BlobStore {
@@ -64,12 +65,15 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
                 .thenApply(x -> attributes));
     }
 
-    /** Implements {@link StoreRepair#changeAttributes}. */
-    CompletableFuture<Boolean> changeAttributes(String id, StoreRepair.AttributeChange change) {
+    /** Implements {@link StoreRepair#changeAttributes}, and with data {@link StoreRepair#replacePiece}. */
+    CompletableFuture<Boolean> change(String id, @Nullable Bytes data, StoreRepair.AttributeChange change) {
         Bytes object = object(id, 0);
         WriteOperation operation = new WriteOperation().assertExists();
         change.expected()
                 .forEach((name, value) -> operation.compareXattr(name, ObjectOperation.Comparison.EQUAL, value));
+        if (data != null) {
+            operation.writeFull(data);
+        }
         change.removed().forEach(operation::removeXattr);
         new TreeMap<>(change.values()).forEach(operation::setXattr);
         return context.call(() -> pool.get()

@@ -148,6 +148,11 @@ record RadosStoreRepair(
 
     @Override
     public CompletableFuture<Boolean> changeAttributes(String place, String id, AttributeChange change) {
-        return blobs.apply(place).changeAttributes(id, change);
+        return blobs.apply(place).change(id, null, change);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> replacePiece(String place, String id, Bytes data, AttributeChange change) {
+        return blobs.apply(place).change(id, data, change);
     }
 }

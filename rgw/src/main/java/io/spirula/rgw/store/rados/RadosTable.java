@@ -12,8 +12,12 @@ import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -31,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * satisfy.
  */
 record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements Table {
+    private static final int PARALLEL_READS = 16;
+    private static final int ROWS_PER_READ = 32;
+
     private <T> CompletableFuture<T> onShard(
             ShardMap shards, Bytes row, Function<TableShard, CompletableFuture<AttemptOutcome<T>>> attempt) {
         return new ShardRoutedCall<>(shards, row, context, attempt).start();
@@ -38,8 +45,7 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
 
     @Override
     public CompletableFuture<Map<CellAddress, Bytes>> read(Bytes row, Collection<CellAddress> cells) {
-        Map<CellAddress, Bytes> keys = new HashMap<>();
-        cells.forEach(cell -> keys.put(cell, OmapKeys.of(row, cell)));
+        Map<CellAddress, Bytes> keys = keys(row, cells);
         return context.call(() -> {
             ShardMap shards = map.get();
             return onShard(
@@ -52,6 +58,55 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
                                 : AttemptOutcome.again();
                     }));
         });
+    }
+
+    @Override
+    public CompletableFuture<Map<Bytes, Map<CellAddress, Bytes>>> readRows(Map<Bytes, Set<CellAddress>> rows) {
+        return context.call(() -> {
+            ShardMap shards = map.get();
+            Map<Bytes, NavigableMap<Bytes, Set<CellAddress>>> byShard = new TreeMap<>();
+            rows.forEach((row, cells) -> byShard.computeIfAbsent(shards.find(row).row, unused -> new TreeMap<>())
+                    .put(row, cells));
+            Map<Bytes, Map<CellAddress, Bytes>> found = new HashMap<>();
+            return AsyncLoop.each(
+                            byShard.values(),
+                            PARALLEL_READS,
+                            left -> AsyncLoop.whileTrue(() -> readFirstRows(shards, left, found)))
+                    .thenApply(unused -> found);
+        });
+    }
+
+    /** Moves the rows that one operation can read from {@code left} to {@code found}. Returns whether any remain. */
+    private CompletableFuture<Boolean> readFirstRows(
+            ShardMap shards, NavigableMap<Bytes, Set<CellAddress>> left, Map<Bytes, Map<CellAddress, Bytes>> found) {
+        Map<Bytes, Map<CellAddress, Bytes>> keys = new TreeMap<>();
+        left.entrySet().stream()
+                .limit(ROWS_PER_READ)
+                .forEach(row -> keys.put(row.getKey(), keys(row.getKey(), row.getValue())));
+        List<Bytes> all =
+                keys.values().stream().flatMap(ofRow -> ofRow.values().stream()).toList();
+        return onShard(
+                shards,
+                left.firstKey(),
+                shard -> shards.objects().read(shard.object, all).thenApply(result -> {
+                    context.resharder().recordState(shards, shard, result.state());
+                    if (!result.state().serves(left.firstKey(), shards.table)) {
+                        return AttemptOutcome.again();
+                    }
+                    keys.forEach((row, ofRow) -> {
+                        if (result.state().covers(row)) {
+                            found.put(row, cells(ofRow, result));
+                            left.remove(row);
+                        }
+                    });
+                    return AttemptOutcome.done(!left.isEmpty());
+                }));
+    }
+
+    private static Map<CellAddress, Bytes> keys(Bytes row, Collection<CellAddress> cells) {
+        Map<CellAddress, Bytes> keys = new LinkedHashMap<>();
+        cells.forEach(cell -> keys.put(cell, OmapKeys.of(row, cell)));
+        return keys;
     }
 
     private static Map<CellAddress, Bytes> cells(Map<CellAddress, Bytes> keys, ShardOmapStore.ReadResult found) {

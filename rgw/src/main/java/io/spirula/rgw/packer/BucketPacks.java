@@ -1,0 +1,59 @@
+package io.spirula.rgw.packer;
+
+import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.store.Table;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+/** The packs, the index and the queue of one bucket. */
+record BucketPacks(GatewayStorageLayer gateway, String bucketId, PackSettings settings) {
+    /** The number of commits in flight, which the driver joins into few writes. */
+    static final int PARALLEL_COMMITS = 128;
+
+    PackStore packs() {
+        return new PackStore(gateway.store());
+    }
+
+    /** Returns the index without the upkeep of backtraces, which a move does for a whole pack at once. */
+    Table index() {
+        return gateway.store().table(Bucket.tableOf(bucketId));
+    }
+
+    Instant now() {
+        return gateway.clock().now();
+    }
+
+    /** Returns the placement target in which a version belongs. */
+    String placeOf(ObjectVersion version) {
+        return gateway.placement().place(version.storageClass());
+    }
+
+    /** Throws {@link StoreException.Full} if a placement target is known to be full. */
+    void requireSpace(String place) {
+        gateway.store().requireSpace(Bucket.tableOf(bucketId), place);
+    }
+
+    CompletableFuture<Boolean> queue(PackTask task) {
+        return index().commit(task.insertion());
+    }
+
+    /** Queues a task for the next multiple of a period, so that equal tasks coincide and similar ones meet. */
+    CompletableFuture<Boolean> queueEvery(Duration period, BlobAddress pack, PackTask.Kind kind) {
+        long seconds = Math.max(1, period.toSeconds());
+        // Compactions need not meet, so they are spread over the period.
+        long phase = kind == PackTask.Kind.ERASE ? pack.id().hashCode() : 0;
+        long now = now().getEpochSecond();
+        return queue(
+                new PackTask(pack, kind, Instant.ofEpochSecond(now + seconds - Math.floorMod(now + phase, seconds))));
+    }
+
+    CompletableFuture<Boolean> dequeue(PackTask task) {
+        return index().commit(task.replacement(null));
+    }
+}

@@ -1,0 +1,70 @@
+package io.spirula.rgw.packer;
+
+import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.store.StoreFormat;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The periodic work on packs: packs what stopped gateways have left in the indexes, completes their moves, and compacts
+ * and merges packs. Does nothing on a store whose format has no packs.
+ */
+public record PackMaintenance(GatewayStorageLayer gateway, PackSettings settings) {
+    public PackMaintenance(GatewayStorageLayer gateway) {
+        this(gateway, PackSettings.DEFAULT);
+    }
+
+    /** Does the due work of all buckets. If that fails for some of them, the others are served nevertheless. */
+    public CompletableFuture<Void> run() {
+        return eachBucket(bucket -> run(bucket, false));
+    }
+
+    /** Converts the buckets that have versions from before packs existed. */
+    public CompletableFuture<Void> convert() {
+        return eachBucket(bucket -> new BucketConversion(bucket, false).run());
+    }
+
+    /** Packs all small versions, and compacts each pack that has any garbage, without waiting for either to be due. */
+    public CompletableFuture<Void> runAllNow() {
+        return eachBucket(bucket -> new BucketConversion(bucket, true)
+                .run()
+                .thenCompose(unused -> run(bucket, true))
+                // The first pass may have queued tasks before its own position.
+                .thenCompose(unused -> new PackQueuePass(bucket, true).run()));
+    }
+
+    /**
+     * Moves the versions of a pack to the pools that their storage classes have now, and removes the pack. It stays if
+     * the pool is full, or if it has versions that are damaged or doubtful.
+     */
+    public CompletableFuture<Void> relocate(Bucket owner, BlobAddress pack) {
+        BucketPacks bucket = new BucketPacks(gateway, owner.id(), settings);
+        PackTask task = new PackTask(pack, PackTask.Kind.CHANGED, bucket.now().plus(settings.lease()));
+        return bucket.queue(task)
+                .thenCompose(queued -> PackInspection.of(bucket, pack))
+                .thenCompose(found -> PackCompaction.runAll(
+                        bucket,
+                        found.stream()
+                                .map(it -> new PackCompaction(it, it.remaining()))
+                                .toList()))
+                .thenCompose(unused -> bucket.dequeue(task))
+                .thenAccept(dequeued -> {});
+    }
+
+    private CompletableFuture<Void> eachBucket(Function<BucketPacks, CompletableFuture<Void>> work) {
+        return gateway.store().format().includes(StoreFormat.V0_2)
+                ? gateway.buckets().each(bucket -> work.apply(new BucketPacks(gateway, bucket.id(), settings)))
+                : CompletableFuture.allOf();
+    }
+
+    /** The queue is served even if the notes fail, because packing may need the space that compaction frees. */
+    private CompletableFuture<Void> run(BucketPacks bucket, boolean evenIfNotDue) {
+        CompletableFuture<Void> notes = new NotePass(bucket, evenIfNotDue).run();
+        return notes.handle((unused, error) -> true)
+                .thenCompose(unused -> new PackQueuePass(bucket, evenIfNotDue).run())
+                .thenCompose(unused -> notes);
+    }
+}

@@ -1,0 +1,163 @@
+package io.spirula.rgw.packer;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.store.Table;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Works through the due tasks of one bucket. Continues after the failure of a task, and then fails at the end. */
+final class PackQueuePass {
+    private static final int PAGE = 32;
+    private static final int PARALLEL = 8;
+
+    private final BucketPacks bucket;
+    private final boolean evenIfNotDue;
+    private final Instant start;
+    private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+    /** The leased tasks of the present page, by the ids of their packs. */
+    private final Map<String, List<PackTask>> leased = new TreeMap<>();
+
+    private final List<PackInspection> sparse = new ArrayList<>();
+    private final List<PackInspection> small = new ArrayList<>();
+    private final List<PackCompaction> compactions = new ArrayList<>();
+
+    /** Prepares a pass. With {@code evenIfNotDue}, it ignores leases, and compacts each pack that has any garbage. */
+    PackQueuePass(BucketPacks bucket, boolean evenIfNotDue) {
+        this.bucket = bucket;
+        this.evenIfNotDue = evenIfNotDue;
+        start = bucket.now();
+    }
+
+    CompletableFuture<Void> run() {
+        return PackTask.FIRST
+                .eachPageWhile(
+                        bucket.index(),
+                        PAGE,
+                        entry -> evenIfNotDue || !PackTask.of(entry).due().isAfter(start),
+                        this::runPage)
+                .thenCompose(unused -> {
+                    result.complete(null);
+                    return result;
+                });
+    }
+
+    private CompletableFuture<Void> runPage(List<Table.Entry> page) {
+        leased.clear();
+        sparse.clear();
+        small.clear();
+        compactions.clear();
+        return AsyncLoop.each(page, PAGE, entry -> lease(PackTask.of(entry)))
+                .thenCompose(unused ->
+                        AsyncLoop.each(leased.values(), PARALLEL, tasks -> deferringFailure(() -> inspect(tasks))))
+                .thenCompose(unused -> AsyncLoop.each(small, this::mergeUnlessAlone))
+                .thenCompose(unused -> AsyncLoop.each(
+                        bucket.settings().inPacks(compactions, PackCompaction::weight),
+                        run -> deferringFailure(() -> compact(run))));
+    }
+
+    /** A task that fails stays in the queue, and is tried again when its lease has ended. */
+    private CompletableFuture<?> deferringFailure(Supplier<CompletableFuture<Void>> task) {
+        return FutureFailures.attempt(task)
+                .handle((unused, error) -> error == null || result.completeExceptionally(Futures.cause(error)));
+    }
+
+    private CompletableFuture<Void> lease(PackTask task) {
+        if (!evenIfNotDue && task.leasedUntil().isAfter(bucket.now())) {
+            return CompletableFuture.allOf();
+        }
+        PackTask own = task.leased(bucket.now().plus(bucket.settings().lease()));
+        return bucket.index().commit(task.replacement(own)).thenAccept(held -> {
+            if (held) {
+                leased.computeIfAbsent(task.pack().id(), unused -> new ArrayList<>())
+                        .add(own);
+            }
+        });
+    }
+
+    private CompletableFuture<Void> inspect(List<PackTask> tasks) {
+        return PackInspection.of(bucket, tasks.getFirst().pack()).thenCompose(found -> {
+            if (found.isEmpty()) {
+                return AsyncLoop.each(tasks, this::endWithoutPack);
+            }
+            PackInspection pack = found.get();
+            Predicate<PackTask.Kind> isDue =
+                    kind -> evenIfNotDue || tasks.stream().anyMatch(task -> task.kind() == kind);
+            if (pack.isSparse()
+                    || isDue.test(PackTask.Kind.ERASE) && pack.state().hasGarbage()) {
+                sparse.add(pack);
+                compactions.add(new PackCompaction(pack, pack.remaining()));
+            } else if (!pack.transitioned().isEmpty()) {
+                compactions.add(new PackCompaction(pack, pack.transitioned()));
+            } else if (pack.isSmall() && isDue.test(PackTask.Kind.MERGE)) {
+                small.add(pack);
+            } else {
+                return postpone(pack);
+            }
+            return CompletableFuture.allOf();
+        });
+    }
+
+    private CompletableFuture<Boolean> endWithoutPack(PackTask task) {
+        if (!task.mayAppearAfter(start)) {
+            return bucket.dequeue(task);
+        }
+        return task.kind() == PackTask.Kind.MISSING
+                ? completedFuture(false)
+                : bucket.queue(new PackTask(
+                                task.pack(), PackTask.Kind.MISSING, task.due().plus(PackTask.LONGEST_WRITE)))
+                        .thenCompose(queued -> bucket.dequeue(task));
+    }
+
+    private CompletableFuture<Void> mergeUnlessAlone(PackInspection pack) {
+        if (Stream.concat(sparse.stream(), small.stream())
+                        .filter(other -> bucket.gateway()
+                                .store()
+                                .isSamePool(
+                                        other.address().place(), pack.address().place()))
+                        .count()
+                == 1) {
+            return postpone(pack);
+        }
+        compactions.add(new PackCompaction(pack, pack.remaining()));
+        return CompletableFuture.allOf();
+    }
+
+    private CompletableFuture<Void> postpone(PackInspection pack) {
+        PackSettings settings = bucket.settings();
+        return CompletableFuture.allOf(
+                        pack.state().hasGarbage()
+                                ? bucket.queueEvery(settings.eraseWithin(), pack.address(), PackTask.Kind.ERASE)
+                                : completedFuture(false),
+                        pack.isSmall()
+                                ? bucket.queueEvery(
+                                        settings.lease().multipliedBy(MoveCompletion.LATER_MERGES),
+                                        pack.address(),
+                                        PackTask.Kind.MERGE)
+                                : completedFuture(false))
+                .thenCompose(unused -> end(pack.address()));
+    }
+
+    private CompletableFuture<Void> compact(List<PackCompaction> run) {
+        return PackCompaction.runAll(bucket, run)
+                .thenCompose(unused -> AsyncLoop.each(run, PARALLEL, done -> end(done.address())));
+    }
+
+    /** Removes the tasks of a pack, except those that have been queued again since they were leased. */
+    private CompletableFuture<Void> end(BlobAddress pack) {
+        return AsyncLoop.each(leased.getOrDefault(pack.id(), List.of()), bucket::dequeue);
+    }
+}

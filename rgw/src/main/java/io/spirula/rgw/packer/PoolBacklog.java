@@ -1,0 +1,138 @@
+package io.spirula.rgw.packer;
+
+import io.spirula.common.env.Clock;
+import io.spirula.rgw.pack.PackNote;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The small versions that wait in one gateway for one pool, in batches that each become a pack. Not thread-safe. */
+final class PoolBacklog {
+    /** The weight of the batches in flight, in packs. It bounds the memory for their bodies. */
+    private static final int PACKS_IN_FLIGHT = 3;
+
+    private static final int BATCHES_IN_FLIGHT = 8;
+
+    /** Versions of one bucket. */
+    static final class Batch {
+        final String bucketId;
+        final List<PackNote.Unpacked> versions = new ArrayList<>();
+        private final long sinceNanos;
+        private long dueNanos;
+        private long weight;
+
+        private Batch(String bucketId, long sinceNanos, long dueNanos) {
+            this.bucketId = bucketId;
+            this.sinceNanos = sinceNanos;
+            this.dueNanos = dueNanos;
+        }
+    }
+
+    private final PackSettings settings;
+    private final Clock clock;
+
+    /** The batch that takes the next version, by bucket, oldest first. */
+    private final SequencedMap<String, Batch> open = new LinkedHashMap<>();
+
+    private final Queue<Batch> full = new ArrayDeque<>();
+    private final Queue<Batch> failed = new ArrayDeque<>();
+    private final List<Batch> inFlight = new ArrayList<>();
+    private final Set<Long> tokens = new HashSet<>();
+    private long weight;
+
+    PoolBacklog(PackSettings settings, Clock clock) {
+        this.settings = settings;
+        this.clock = clock;
+    }
+
+    /** Adds a version, unless it waits already. */
+    void add(String bucketId, PackNote.Unpacked version) {
+        if (!tokens.add(version.token())) {
+            return;
+        }
+        Batch last = open.get(bucketId);
+        if (last != null && last.weight + version.weight() > settings.packBytes()) {
+            full.add(last);
+            open.remove(bucketId);
+        }
+        Batch batch = open.computeIfAbsent(
+                bucketId,
+                id -> new Batch(
+                        id,
+                        clock.nanoTime(),
+                        clock.nanoTime() + settings.delay().toNanos()));
+        batch.versions.add(version);
+        batch.weight += version.weight();
+        weight += version.weight();
+    }
+
+    /** Returns the oldest batch that is ready, or null. The caller must report its outcome. */
+    @Nullable
+    Batch take() {
+        if (inFlight.size() == BATCHES_IN_FLIGHT
+                || inFlight.stream().mapToLong(batch -> batch.weight).sum()
+                        > (PACKS_IN_FLIGHT - 1L) * settings.packBytes()) {
+            return null;
+        }
+        Predicate<Batch> isDue = batch -> clock.nanoTime() - batch.dueNanos >= 0;
+        Batch next = Stream.of(
+                        full.stream().limit(1),
+                        failed.stream().limit(1).filter(isDue),
+                        open.values().stream().limit(1).filter(isDue.or(batch -> !hasRoom())))
+                .flatMap(ready -> ready)
+                .min(Comparator.comparingLong(batch -> batch.dueNanos))
+                .orElse(null);
+        if (next != null) {
+            if (!open.remove(next.bucketId, next)) {
+                (next == full.peek() ? full : failed).remove();
+            }
+            inFlight.add(next);
+        }
+        return next;
+    }
+
+    void done(Batch batch) {
+        inFlight.remove(batch);
+        batch.versions.forEach(version -> tokens.remove(version.token()));
+        weight -= batch.weight;
+    }
+
+    void retry(Batch batch, Duration delay) {
+        inFlight.remove(batch);
+        batch.dueNanos = clock.nanoTime() + delay.toNanos();
+        failed.add(batch);
+    }
+
+    boolean hasRoom() {
+        return weight < settings.backlogBytes();
+    }
+
+    long weight() {
+        return weight;
+    }
+
+    long versions() {
+        return tokens.size();
+    }
+
+    /** Returns the time for which the oldest version has waited. */
+    Duration age() {
+        long now = clock.nanoTime();
+        return Duration.ofNanos(Stream.of(open.values(), full, failed, inFlight)
+                .flatMap(Collection::stream)
+                .mapToLong(batch -> now - batch.sinceNanos)
+                .max()
+                .orElse(0));
+    }
+}
