@@ -81,11 +81,11 @@ class S3Client:
 
         parallel([write] * connections)
 
-    def wrk(self, method, keys, size, connections, seconds, rate=0):
+    def wrk(self, method, keys, size, connections, seconds, rate=0, in_order=False):
         """Sends GET or PUT for random ones of the keys, whose objects have `size` bytes, and returns a `LoadResult`.
 
         With a `rate`, each connection pauses between its requests, so that all of them offer so many a second, and
-        the server may refuse some. Any other error is a Failure.
+        the server may refuse some. Any other error is a Failure. With `in_order`, the keys take turns.
         """
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
         with tempfile.NamedTemporaryFile("w") as targets:
@@ -94,6 +94,7 @@ class S3Client:
             address = f"{'https' if self.certificate else 'http'}://127.0.0.1:{self.port}"
             words = ["-t1", f"-c{connections}", f"-d{seconds}s", "--timeout", "60s", "-s", SCRIPT, address, "--"]
             words += [method, targets.name, str(size), str(NOISE_BYTES), str(rate and 1000 * connections / rate)]
+            words += ["in-order" if in_order else "random"]
             before = children_cpu_seconds()
             text = run("wrk", *words, timeout=seconds + 120)
             cpu_seconds = children_cpu_seconds() - before

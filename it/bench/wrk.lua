@@ -1,8 +1,9 @@
 -- The script with which S3Client.wrk of s3_load.py runs wrk. The last line of its output is the result, in JSON.
 local targets, method, size, noise = {}, nil, 0, nil
+local in_order, last = false, 0
 
 function init(arguments)
-  method, size = arguments[1], tonumber(arguments[3])
+  method, size, in_order = arguments[1], tonumber(arguments[3]), arguments[6] == "in-order"
   for line in io.lines(arguments[2]) do
     targets[#targets + 1] = line
   end
@@ -21,7 +22,8 @@ end
 
 function request()
   local start = noise and math.random(#noise - size)
-  return wrk.format(method, targets[math.random(#targets)], nil, noise and noise:sub(start, start + size - 1))
+  last = in_order and last % #targets + 1 or math.random(#targets)
+  return wrk.format(method, targets[last], nil, noise and noise:sub(start, start + size - 1))
 end
 
 function done(summary, latency)

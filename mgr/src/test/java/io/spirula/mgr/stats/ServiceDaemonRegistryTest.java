@@ -98,4 +98,21 @@ class ServiceDaemonRegistryTest {
                 .contains("RGW_TASK_FAILING")
                 .containsOnlyOnce("no reply");
     }
+
+    @Test
+    void anOverdueBacklogOfSmallObjectsBecomesAHealthCheck() {
+        var gateway = new ServiceDaemonRegistry.DaemonName(ServiceDaemonRegistry.GATEWAYS, "g");
+        daemons.register(
+                gateway,
+                EntityName.client("rgw"),
+                1,
+                EntityAddr.NONE,
+                Map.of(),
+                Map.of("pack_backlogs", "7 wait for the pool cold"));
+        List<HealthCheck> checks = new ArrayList<>();
+
+        new GatewayHealthModule(daemons).check(checks::add);
+
+        assertThat(checks).singleElement().asString().contains("RGW_PACK_BACKLOG", "pool cold");
+    }
 }

@@ -128,7 +128,7 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
             public CompletableFuture<Void> write(String id, long index, Bytes data, Map<String, Bytes> attributes) {
                 return call(true, () -> {
                     zone.blobs.add(id);
-                    return blobs.write(id, index, data, zone.keepsBacktraces ? attributes : Map.of());
+                    return blobs.write(id, index, data, attributes);
                 });
             }
 
@@ -146,12 +146,12 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
 
     @Override
     public Optional<StoreRepair> repair() {
-        return zone.keepsBacktraces ? store.repair() : Optional.empty();
+        return store.repair(); // The attributes of blobs get no faults.
     }
 
     @Override
     public StoreFormat format() {
-        return zone.keepsBacktraces ? store.format() : StoreFormat.V0_1;
+        return store.format();
     }
 
     @Override

@@ -54,9 +54,6 @@ final class SimZone {
     /** The name of the zone group that this zone joins. */
     String group = "group";
 
-    /** Whether the gateways that start from now on keep backtraces, which get no faults. Needs a cluster. */
-    boolean keepsBacktraces;
-
     boolean isFull;
     boolean isFlaky;
     Duration clockAhead = Duration.ZERO;

@@ -28,10 +28,7 @@ class LostZoneIndexTest {
     private final SimZone b = realm.zones.getLast();
 
     LostZoneIndexTest() {
-        for (SimZone zone : realm.zones) {
-            zone.keepsBacktraces = true;
-            restart(zone);
-        }
+
         realm.await(MultisiteWorkload.create(a.gateway(), PLAIN));
         realm.found();
         realm.untilCaughtUp();
