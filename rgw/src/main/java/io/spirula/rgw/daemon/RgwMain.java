@@ -43,6 +43,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
@@ -378,6 +379,7 @@ public final class RgwMain {
                 DamagedIndexMonitor indexes = new DamagedIndexMonitor(
                         gateway.objects(), store.repair().orElseThrow(), reactor);
                 indexes.start();
+                remindOfUpgrade(reactor, store);
                 BackgroundTasks tasks = gateway.objects().background();
                 new SyncStatusReporter(reactor, rados, gateway.site(), indexes, gateway.packer(), tasks, description())
                         .start();
@@ -401,6 +403,17 @@ public final class RgwMain {
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
             program.rethrow();
             await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);
+        }
+    }
+
+    /** Logs once a day that the upgrade is not finalized. That is no health warning, because the store works. */
+    private static void remindOfUpgrade(NettyReactor reactor, GatewayStore store) {
+        if (store.format() != StoreFormat.newest()) {
+            LOG.warn(
+                    "the store still has the format {}: when all gateways are upgraded and you will not go back,"
+                            + " run 'radosgw-admin upgrade finalize'",
+                    store.format().release());
+            reactor.schedule(Duration.ofDays(1), () -> remindOfUpgrade(reactor, store));
         }
     }
 

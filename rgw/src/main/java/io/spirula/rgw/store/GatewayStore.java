@@ -31,6 +31,14 @@ public interface GatewayStore extends AutoCloseable {
         return StoreFormat.V0_1;
     }
 
+    /**
+     * Raises a store on a cluster to the newest format, which older releases cannot use. Running gateways follow within
+     * seconds. Fails while a gateway of an older release runs. Succeeds if the store has that format already.
+     */
+    default CompletableFuture<Void> finalizeUpgrade() {
+        return CompletableFuture.allOf();
+    }
+
     /** Returns whether two placement targets are names of the same pool. */
     default boolean isSamePool(String place, String other) {
         return place.equals(other);

@@ -14,4 +14,14 @@ public enum StoreFormat {
     public boolean includes(StoreFormat other) {
         return compareTo(other) >= 0;
     }
+
+    /** Returns the newest format that this release knows. */
+    public static StoreFormat newest() {
+        return V0_2;
+    }
+
+    /** Returns the release that has introduced this format, such as "0.2". Stores and operators use this name. */
+    public String release() {
+        return name().substring(1).replace('_', '.');
+    }
 }

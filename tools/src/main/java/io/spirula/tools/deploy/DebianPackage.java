@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import io.spirula.rgw.store.StoreFormat;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,8 +12,9 @@ import java.util.stream.Stream;
  *
  * @param upgradesFrom the oldest version whose data this version reads, and beside whose daemons it runs
  * @param formats the OSD store formats that this version can open, in ascending order
+ * @param gatewayFormat the newest format of the S3 gateway's store that this version can open
  */
-record DebianPackage(Path file, Version version, Version upgradesFrom, List<Integer> formats) {
+record DebianPackage(Path file, Version version, Version upgradesFrom, List<Integer> formats, Version gatewayFormat) {
     /**
      * Reads the control fields of a package file.
      *
@@ -24,15 +26,17 @@ record DebianPackage(Path file, Version version, Version upgradesFrom, List<Inte
         }
         Host.ScriptResult fields =
                 local.run(HostScript.DESCRIBE_PACKAGE.with(file.toAbsolutePath().toString()));
-        if (!fields.isOk() || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+")) {
+        if (!fields.isOk() || !fields.out().matches("spirula \\S+ \\S+( [0-9]{1,9})+;\\S*")) {
             throw new DeployException(file + " is not a package of Spirula 0.1.0 or later: "
                     + (fields.isOk() ? fields.out() : fields.error()));
         }
-        String[] words = fields.out().split(" ");
+        String[] parts = fields.out().split(";", 2);
+        String[] words = parts[0].split(" ");
         return new DebianPackage(
                 file,
                 VersionRules.parse(words[1], file.toString()),
                 VersionRules.parse(words[2], file.toString()),
-                Stream.of(words).skip(3).map(Integer::valueOf).toList());
+                Stream.of(words).skip(3).map(Integer::valueOf).toList(),
+                VersionRules.parse(parts[1].isEmpty() ? StoreFormat.V0_1.release() : parts[1], file.toString()));
     }
 }

@@ -45,6 +45,7 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
         });
         deployment.out().println("all hosts have version " + release.version());
         rules.reportOthersThan(release.version());
+        new GatewayUpgrade(deployment).remind();
     }
 
     /**

@@ -140,7 +140,12 @@ public final class Spirula {
             description = "Install a package on one host after the other, without interrupting clients.",
             footer = "spirula upgrade ./spirula.deb")
     void upgrade(
-            @Parameters(paramLabel = "PACKAGE.deb", description = "The package to install.") Path file,
+            @Parameters(paramLabel = "PACKAGE.deb", arity = "0..1", description = "The package to install.") @Nullable
+                    Path file,
+            @Option(
+                            names = "--finalize",
+                            description = "Switch to the installed release's formats. There is no way back.")
+                    boolean finalizes,
             @Option(
                             names = "--wait",
                             paramLabel = "SECONDS",
@@ -149,6 +154,13 @@ public final class Spirula {
                     int waitSeconds,
             @Option(names = "--interrupt-clients", description = "Proceed even if clients have to wait for a host.")
                     boolean interruptsClients) {
+        if (finalizes == (file != null)) {
+            throw new DeployException("upgrade needs either PACKAGE.deb or --finalize");
+        }
+        if (file == null) {
+            new GatewayUpgrade(deployment).finish();
+            return;
+        }
         if (waitSeconds < 0) {
             throw new DeployException("--wait needs a number of seconds");
         }
@@ -171,6 +183,7 @@ public final class Spirula {
                 .forEach((name, address) -> hosts.put(name, deployment.hosts().apply(address)));
         int code = Math.max(overview.doctor(hosts), overview.ports());
         overview.centralOptions();
+        new GatewayUpgrade(deployment).remind();
         return code;
     }
 

@@ -66,6 +66,7 @@ record VersionRules(Deployment deployment) {
                     "bring all to one of these versions before " + target);
         }
         if (target.compareTo(present.lastKey()) < 0) {
+            new GatewayUpgrade(deployment).admitDowngrade(release);
             admitDowngrade(target, hosts.values());
         }
     }

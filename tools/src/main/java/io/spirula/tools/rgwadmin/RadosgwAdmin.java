@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -70,6 +71,7 @@ public final class RadosgwAdmin {
         ZoneGroupCommands.addTo(COMMANDS);
         ZoneCommands.addTo(COMMANDS);
         BackupCommands.addTo(COMMANDS);
+        ClusterStoreCommands.addTo(COMMANDS);
         SyncStatusCommands.addTo(COMMANDS);
         SyncPolicyCommands.addTo(COMMANDS);
     }
@@ -145,6 +147,13 @@ public final class RadosgwAdmin {
                 throw new AdminCommandFailed(1, "unrecognized format: " + format);
             }
             AdminSubcommand command = find(arguments.words());
+            Consumer<ClusterStoreCommands> onStore = ClusterStoreCommands.ALL.get(String.join(" ", arguments.words()));
+            if (onStore != null && !arguments.parameters().has("standalone")) {
+                openCluster(
+                        common.config(),
+                        (store, _) -> onStore.accept(new ClusterStoreCommands(store, arguments.parameters(), out)));
+                return 0;
+            }
             UserAdmin.UserDefaults defaults = UserAdmin.UserDefaults.of(common.config());
             stores.open(common.config(), arguments, site -> {
                 AdminInvocation session = new AdminInvocation(
@@ -284,13 +293,17 @@ public final class RadosgwAdmin {
                 runOn(store, reactor, config, command);
             }
         } else {
-            NettyReactor reactor = NettyReactor.start("radosgw-admin");
-            RadosEnvironment environment = RadosEnvironment.on(reactor);
-            try (Rados rados = ClientBootstrap.connect(config, environment);
-                    GatewayStore store =
-                            AdminInvocation.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
-                runOn(store, reactor, config, command);
-            }
+            openCluster(config, (store, reactor) -> runOn(store, reactor, config, command));
+        }
+    }
+
+    private static void openCluster(Config config, BiConsumer<RadosStore, NettyReactor> command) {
+        NettyReactor reactor = NettyReactor.start("radosgw-admin");
+        RadosEnvironment environment = RadosEnvironment.on(reactor);
+        try (Rados rados = ClientBootstrap.connect(config, environment);
+                RadosStore store =
+                        AdminInvocation.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
+            command.accept(store, reactor);
         }
     }
 

@@ -67,7 +67,8 @@ final class FakeDeployment {
                 Path.of("spirula.deb"),
                 VersionRules.parse(version, "the package"),
                 VersionRules.parse(upgradesFrom, "the package"),
-                List.of(formats));
+                List.of(formats),
+                VersionRules.parse("0.1", "the package"));
     }
 
     private JsonNode answer(String prefix, Map<String, Object> arguments) {
@@ -114,6 +115,9 @@ final class FakeDeployment {
             }
             if (script.equals(HostScript.DESCRIBE_INSTALLATION.with())) {
                 return new ScriptResult(0, installations.getOrDefault(address, "1 installed"), "");
+            }
+            if (script.equals(HostScript.GATEWAY_UPGRADE.with("finalize"))) {
+                changes.add("finalize on " + address);
             }
             if (script.contains("dpkg --force-confold --install")) {
                 changes.add("install on " + address);

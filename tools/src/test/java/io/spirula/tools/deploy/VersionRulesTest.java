@@ -1,10 +1,12 @@
 package io.spirula.tools.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.it.support.Prerequisites;
 import io.spirula.it.support.Tier;
+import io.spirula.rgw.store.StoreFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -181,7 +183,34 @@ class VersionRulesTest {
 
         assertThat(release.upgradesFrom()).hasToString("5");
         assertThat(release.formats()).containsExactly(9);
+        assertThat(release.gatewayFormat()).hasToString(StoreFormat.newest().release());
         assertThat(installed.is(release)).isTrue();
         assertThat(installed.downgradesTo()).hasToString("6");
+    }
+
+    @Test
+    void theWayBackEndsWithTheFinalization() {
+        fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");
+        install("0.2.0 0.1.0");
+        fake.output = "format 0.2 (finalized)";
+        assertRefused(() -> upgrade("0.1.0", "0.1.0"), "can't open the S3 gateway's store, which has format 0.2");
+
+        fake.output = "format 0.1 (pending)";
+        upgrade("0.1.0", "0.1.0");
+    }
+
+    @Test
+    void anUpgradeAsksForItsFinalizationWhichNeedsAllHosts() {
+        fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");
+        fake.output = "format 0.1 (pending)";
+        install("0.2.0 0.1.0", "0.1.0 0.1.0");
+        assertRefused(new GatewayUpgrade(fake.deployment)::finish, "an upgrade is unfinished");
+
+        upgrade("0.2.0", "0.1.0");
+        assertThat(fake.printed.toString(UTF_8)).endsWith("run 'spirula upgrade --finalize'\n");
+
+        install("0.2.0 0.1.0");
+        new GatewayUpgrade(fake.deployment).finish();
+        assertThat(fake.changes).endsWith("finalize on 10.0.0.1");
     }
 }

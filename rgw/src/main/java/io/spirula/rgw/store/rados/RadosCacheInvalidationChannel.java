@@ -11,6 +11,7 @@ import io.spirula.librados.Watch;
 import io.spirula.librados.WatchHandler;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.CacheInvalidationChannel;
+import io.spirula.rgw.store.format.FormatGate;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
     private static final Logger LOG = LoggerFactory.getLogger(RadosCacheInvalidationChannel.class);
-    private static final Bytes OBJECT = Bytes.of("notices");
+    static final Bytes OBJECT = Bytes.of("notices");
     private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CURRENT = Duration.ofSeconds(8);
     /**
@@ -92,6 +93,7 @@ final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
         @Override
         public void notified(Notification notification) {
             receiver.accept(notification.payload());
+            notification.acknowledge(FormatGate.REPLY);
         }
 
         @Override

@@ -16,16 +16,19 @@ import io.spirula.librados.Step;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableRevision;
+import io.spirula.rgw.store.format.ShardFence;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Reads and writes the omaps of table shards, which are objects in a RADOS pool. */
-record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
+record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmapStore {
     /**
      * The RADOS version of an index shard's object, used to check whether a cached listing is still current. Every
      * write raises the version, even a write that recreates a removed object.
@@ -49,7 +52,7 @@ record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
         Step<Map<Bytes, Bytes>> values = op.omapValues(wanted);
         return read(object, op, result -> {
             Map<Bytes, Bytes> found = result.get(values);
-            return new ReadResult(stateIn(found), found);
+            return new ReadResult(stateIn(object, found), found);
         });
     }
 
@@ -63,7 +66,7 @@ record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
                     RawOperations.omapPairs(op, wanted.after(), wanted.prefix(), Math.min(wanted.max(), MAX_ENTRIES)));
         }
         return read(object, op, result -> {
-            ShardState shard = stateIn(result.get(state));
+            ShardState shard = stateIn(object, result.get(state));
             TableRevision revision = new RadosObjectRevision(io, object, result.version());
             return pages.stream()
                     .map(result::get)
@@ -76,13 +79,13 @@ record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
         return io.operate(object, op).handle((result, error) -> decode.apply(RadosErrors.translate(result, error)));
     }
 
-    private static ShardState stateIn(Map<Bytes, Bytes> values) {
+    private ShardState stateIn(Bytes object, Map<Bytes, Bytes> values) {
         Bytes state = values.get(OmapKeys.STATE);
         if (state == null) {
             throw new StoreException.Damaged("the omap of a shard object has no state key");
         }
         try {
-            return ShardState.decode(state);
+            return ShardState.decode(fence.read(object, state));
         } catch (MalformedInput | StoreException e) {
             throw new StoreException.Damaged("the state of a shard cannot be decoded: " + e.getMessage());
         }
@@ -90,26 +93,53 @@ record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
 
     @Override
     public CompletableFuture<Boolean> create(Bytes object, Map<Bytes, Bytes> omap) {
-        return change(object, new WriteOperation().create(true).setOmap(omap), Errno.EEXIST);
+        return change(object, new WriteOperation().create(true).setOmap(withState(omap, fence::initial)), Errno.EEXIST);
     }
 
     @Override
     public CompletableFuture<Boolean> write(Bytes object, ShardWrite write) {
-        WriteOperation op = new WriteOperation().compareOmap(write.expected());
+        Bytes state = write.expected().get(OmapKeys.STATE);
+        return state == null
+                ? write(object, write, fence::initial)
+                : fence.write(object, form -> write(object, write, form), () -> addMark(object, state));
+    }
+
+    private CompletableFuture<Boolean> write(Bytes object, ShardWrite write, UnaryOperator<Bytes> form) {
+        WriteOperation op = new WriteOperation().compareOmap(withState(write.expected(), form));
         if (!write.removed().isEmpty()) {
             op.removeOmap(write.removed());
         }
         write.removedRanges().forEach(range -> op.removeOmapRange(range.from(), range.to()));
-        write.batches().forEach(op::setOmap);
+        write.batches().forEach(batch -> op.setOmap(withState(batch, form)));
         return change(object, op, Errno.ECANCELED);
     }
 
     @Override
     public CompletableFuture<Boolean> remove(Bytes object, ShardState state) {
-        WriteOperation op = new WriteOperation()
-                .compareOmap(Map.of(OmapKeys.STATE, state.encode()))
-                .remove();
-        return change(object, op, Errno.ECANCELED);
+        Bytes expected = state.encode();
+        return fence.write(
+                object,
+                form -> change(object, inState(form.apply(expected)).remove(), Errno.ECANCELED),
+                () -> addMark(object, expected));
+    }
+
+    private CompletableFuture<Boolean> addMark(Bytes object, Bytes state) {
+        return change(object, inState(state).setOmap(Map.of(OmapKeys.STATE, fence.withMark(state))), Errno.ECANCELED);
+    }
+
+    private static WriteOperation inState(Bytes stored) {
+        return new WriteOperation().compareOmap(Map.of(OmapKeys.STATE, stored));
+    }
+
+    /** Returns omap pairs with the shard's state in its stored form. */
+    private static Map<Bytes, Bytes> withState(Map<Bytes, Bytes> pairs, UnaryOperator<Bytes> form) {
+        Bytes state = pairs.get(OmapKeys.STATE);
+        if (state == null) {
+            return pairs;
+        }
+        Map<Bytes, Bytes> stored = new HashMap<>(pairs);
+        stored.put(OmapKeys.STATE, form.apply(state));
+        return stored;
     }
 
     @Override

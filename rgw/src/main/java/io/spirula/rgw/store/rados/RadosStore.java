@@ -1,5 +1,6 @@
 package io.spirula.rgw.store.rados;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -13,6 +14,7 @@ import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
@@ -22,6 +24,8 @@ import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.format.FormatGate;
+import io.spirula.rgw.store.format.ShardFence;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,15 +51,33 @@ public final class RadosStore implements GatewayStore {
     private final Map<String, AsyncIoCtx> pools;
 
     private final RadosCacheInvalidationChannel notices;
+    private final RadosShardOmapStore metaShards;
+    private final RadosShardOmapStore indexShards;
+    private final RadosStoreUpgrade upgrade;
+    private boolean wasEmpty;
     private final Map<String, ShardMap> tables = new LruMap<>(KNOWN_TABLES);
 
-    private RadosStore(RadosStoreContext context, Rados client, Map<String, AsyncIoCtx> pools, DataBufferPool buffers) {
+    private RadosStore(
+            Rados client,
+            RadosEnvironment environment,
+            RadosStoreSettings settings,
+            Map<String, AsyncIoCtx> pools,
+            AsyncIoCtx control,
+            DataBufferPool buffers) {
+        FormatGate gate = new FormatGate(control, RadosCacheInvalidationChannel.OBJECT);
+        Resharder resharder = new Resharder(environment.reactor(), environment.random(), settings);
         this.buffers = buffers;
         this.fsid = client.fsid();
         this.rados = client.async();
         this.osdMap = () -> ClusterAccess.osdMap(client);
-        this.context = context;
+        this.context =
+                new RadosStoreContext(environment.reactor(), environment.random(), settings, resharder, gate::format);
         this.pools = pools;
+        this.metaShards = new RadosShardOmapStore(
+                pool(GatewayPools.META), new ShardFence(gate, ShardFence.Blocks.READS_AND_WRITES));
+        this.indexShards =
+                new RadosShardOmapStore(pool(GatewayPools.INDEX), new ShardFence(gate, ShardFence.Blocks.WRITES));
+        this.upgrade = new RadosStoreUpgrade(context, gate, metaShards);
         this.notices = new RadosCacheInvalidationChannel(
                 pool(GatewayPools.CONTROL),
                 context.reactor(),
@@ -78,9 +100,6 @@ public final class RadosStore implements GatewayStore {
     public static CompletableFuture<RadosStore> open(
             Rados rados, RadosEnvironment environment, RadosStoreSettings settings, DataBufferPool buffers) {
         AsyncRados async = rados.async();
-        Resharder resharder = new Resharder(environment.reactor(), environment.random(), settings);
-        RadosStoreContext context = new RadosStoreContext(
-                environment.reactor(), environment.random(), settings, resharder, () -> StoreFormat.V0_2);
         Map<String, AsyncIoCtx> pools = new HashMap<>();
         List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA, GatewayPools.CONTROL);
         Function<String, CompletableFuture<?>> open = name -> async.ioCtx(name)
@@ -88,8 +107,45 @@ public final class RadosStore implements GatewayStore {
                         io -> pools.put(name, io.withTimeout(settings.timeout()).async()));
         return GatewayPools.create(async)
                 .thenCompose(v -> AsyncLoop.each(names, open))
-                .handle(RadosErrors::translate)
-                .thenApply(v -> new RadosStore(context, rados, pools, buffers));
+                .thenCompose(v -> controlPool(async, settings))
+                .thenCompose(control -> new RadosStore(rados, environment, settings, pools, control, buffers).start())
+                .handle(RadosErrors::translate);
+    }
+
+    private static CompletableFuture<AsyncIoCtx> controlPool(AsyncRados rados, RadosStoreSettings settings) {
+        return rados.ioCtx(GatewayPools.CONTROL)
+                .thenApply(
+                        io -> io.withTimeout(settings.timeout()).withFullTry().async());
+    }
+
+    private CompletableFuture<RadosStore> start() {
+        return context.call(() -> upgrade.detect(indexShards)).thenApply(exists -> {
+            wasEmpty = !exists;
+            upgrade.follow();
+            return this;
+        });
+    }
+
+    /**
+     * Creates the pools of a store that keeps an older format until {@link #finalizeUpgrade}, for tests of upgrades.
+     */
+    public static CompletableFuture<Void> create(Rados rados, StoreFormat format) {
+        return GatewayPools.create(rados.async())
+                .thenCompose(v -> controlPool(rados.async(), RadosStoreSettings.DEFAULT))
+                .thenCompose(control -> new FormatGate(control, RadosCacheInvalidationChannel.OBJECT).record(format));
+    }
+
+    /** Returns whether no gateway had used the pools when this driver opened them. */
+    public boolean wasEmpty() {
+        return wasEmpty;
+    }
+
+    @Override
+    public CompletableFuture<Void> finalizeUpgrade() {
+        return createTable(GatewayStorageLayer.ROOT)
+                .thenCompose(v -> upgrade.finish())
+                // An old gateway that has started meanwhile must not serve from its cache.
+                .thenCompose(v -> notices.send(Bytes.EMPTY));
     }
 
     private AsyncIoCtx pool(String name) {
@@ -97,13 +153,16 @@ public final class RadosStore implements GatewayStore {
     }
 
     private ShardOmapStore objects(String table) {
-        return new RadosShardOmapStore(pool(GatewayPools.ofTable(table)));
+        return GatewayPools.ofTable(table).equals(GatewayPools.INDEX) ? indexShards : metaShards;
     }
 
     @Override
     public CompletableFuture<Void> createTable(String name) {
         StoreNameValidator.check(name);
-        return context.call(() -> new RadosTableLifecycle(objects(name), name).create());
+        RadosTableLifecycle table = new RadosTableLifecycle(objects(name), name);
+        return context.call(() -> name.equals(GatewayStorageLayer.ROOT)
+                ? table.create().thenCompose(v -> upgrade.persist())
+                : table.create());
     }
 
     @Override

@@ -1,0 +1,91 @@
+package io.spirula.simulator.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.ObjectCursor;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosEnvironment;
+import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.store.rados.RadosStore;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** A simulated cluster with the gateway's pools, on which a test starts and kills gateways. */
+abstract class GatewayStoreScenario {
+    static final String CONTROL = "default.rgw.control";
+    static final Bytes NOTICES = Bytes.of("notices");
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    final Simulation simulation = new Simulation(1);
+    final SimCluster cluster = new SimCluster(
+            simulation,
+            3,
+            new TreeMap<>(Map.of(
+                    "osd pool default size", "1", "osd pool default min size", "1", "mon allow pool delete", "true")));
+    final Rados operator;
+    private int processes;
+
+    GatewayStoreScenario() {
+        assertThat(simulation.runUntil(cluster::isClean, PATIENCE)).isTrue();
+        operator = get(cluster.connect(new SimHost(simulation, "client.operator")));
+        get(GatewayWorkload.createPools(operator));
+    }
+
+    /** A process that has opened the store, but none of its tables. */
+    class StoreUser {
+        final SimHost host = new SimHost(simulation, "rgw." + processes++);
+        final RadosEnvironment environment = cluster.network().environment(host);
+        final RadosStore store = get(cluster.client(host)
+                .environment(environment)
+                .connectAsync()
+                .thenCompose(rados ->
+                        RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT.withShardBytes(12 << 10))));
+
+        /** Kills the process after so many events of the simulation. Returns false if a task has ended before. */
+        boolean diesDuring(CompletableFuture<?> task, int events) {
+            for (int i = 0; i < events && !task.isDone(); i++) {
+                simulation.step();
+            }
+            host.crash();
+            simulation.runFor(Duration.ofMillis(200));
+            assertThat(task).isNotCompletedExceptionally();
+            return !task.isDone();
+        }
+    }
+
+    final class Gateway extends StoreUser {
+        final GatewayStorageLayer layer = get(GatewayStorageLayer.open(
+                store, host, environment.random(), Duration.ofHours(2), EncryptionSettings.DEFAULT));
+    }
+
+    final <T> T get(CompletableFuture<T> future) {
+        assertThat(simulation.runUntil(future::isDone, PATIENCE)).isTrue();
+        return future.join();
+    }
+
+    final AsyncIoCtx pool(String name) {
+        return get(operator.async().ioCtx(name)).async();
+    }
+
+    final List<String> names(AsyncIoCtx pool) {
+        return get(GatewayWorkload.names(pool, ObjectCursor.START, new ArrayList<>()));
+    }
+
+    /** Replaces some of the gateway's pools with empty ones. */
+    final void lose(String... pools) {
+        Stream.of(pools).forEach(name -> get(operator.async().deletePool(name)));
+        get(GatewayWorkload.createPools(operator));
+    }
+}
