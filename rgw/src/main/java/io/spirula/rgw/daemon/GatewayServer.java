@@ -71,6 +71,7 @@ public final class GatewayServer implements AutoCloseable {
     private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration CERTIFICATE_PAUSE = Duration.ofSeconds(5);
+    private static final Duration METADATA_COPY_PAUSE = Duration.ofSeconds(15);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(30);
 
     private static final Duration EVENT_RETRY = Duration.ofSeconds(30);
@@ -129,6 +130,9 @@ public final class GatewayServer implements AutoCloseable {
                 "keep the data of downloads",
                 GarbageCollector.postponePeriod(gateway.garbageDelay()),
                 () -> gateway.garbageCollector().postponeForDownloads(gateway.garbageDelay()));
+        if (gateway.store().cluster().isPresent()) {
+            repeat("update the copy of the metadata", METADATA_COPY_PAUSE, gateway::maintainMetadataCopy);
+        }
         LogObjectWriter logs = new LogObjectWriter(gateway, new Authorizer());
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
         LifecycleWorker lifecycle = new LifecycleWorker(gateway, settings.lifecycleDay());

@@ -183,7 +183,10 @@ public final class GatewayStorageLayer {
         return store.createTable(ROOT)
                 .thenCompose(x -> new NamedDocumentStore(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL))
                 .thenApply(global -> new GatewayStorageLayer(
-                        store, clock, random, garbageDelay, encryption, global, null, ReactorLink.NONE));
+                        store, clock, random, garbageDelay, encryption, global, null, ReactorLink.NONE))
+                .thenCompose(layer -> store.metadataCopy()
+                        .createIfMissing(layer.placeOfMetadataCopy())
+                        .thenApply(x -> layer));
     }
 
     /** Divides the gateway's {@code bytes} of the heap among {@code count} reactors. Must precede all requests. */
@@ -331,6 +334,22 @@ public final class GatewayStorageLayer {
                 .exceptionallyCompose(FutureFailures.on(
                         StoreException.TableOrBlobNotFound.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
                 .thenAccept(x -> {});
+    }
+
+    /**
+     * Runs the periodic {@linkplain MetadataCopy#maintain maintenance} of the copy of the users, buckets and settings.
+     */
+    public CompletableFuture<Void> maintainMetadataCopy() {
+        return store.metadataCopy().maintain(placeOfMetadataCopy());
+    }
+
+    /** {@linkplain MetadataCopy#moveTo Moves} the copy of the metadata to the present pool of the class STANDARD. */
+    public CompletableFuture<Void> moveMetadataCopy() {
+        return store.metadataCopy().moveTo(placeOfMetadataCopy());
+    }
+
+    private String placeOfMetadataCopy() {
+        return placement().place("STANDARD");
     }
 
     /** Returns the runner of background tasks, which logs and counts their failures. */

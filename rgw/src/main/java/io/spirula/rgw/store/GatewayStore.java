@@ -39,6 +39,11 @@ public interface GatewayStore extends AutoCloseable {
         return CompletableFuture.allOf();
     }
 
+    /** Returns the second copy of the users, buckets and settings. */
+    default MetadataCopy metadataCopy() {
+        return MetadataCopy.NONE;
+    }
+
     /** Returns whether two placement targets are names of the same pool. */
     default boolean isSamePool(String place, String other) {
         return place.equals(other);

@@ -34,6 +34,8 @@ public enum TableSection {
     REMOVED('r'),
     /** The multisite sync log: changes of versions that other zones have not acknowledged yet. */
     PENDING('q'),
+    /** The latest change of each row of the root table, for the {@link MetadataCopy}. */
+    LAST_CHANGE('J'),
     /** Users, by their id. */
     USER('U'),
     /** The secondary index of users, for example by access key and e-mail address. */

@@ -69,6 +69,7 @@ public record ClusterBackupFile(
     private static @Nullable GatewayMetadataBackup take(Rados rados, RadosEnvironment environment) {
         try (RadosStore store =
                 RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT).join()) {
+            store.metadataCopy().requireOriginal().join(); // A backup without the users must not replace one with them.
             return GatewayMetadataBackup.take(store.table(GatewayStorageLayer.ROOT))
                     .join();
         } catch (CompletionException e) {

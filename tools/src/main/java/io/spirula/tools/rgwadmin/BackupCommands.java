@@ -20,7 +20,10 @@ final class BackupCommands {
     }
 
     private static GatewayMetadataBackup read(AdminInvocation session) {
-        String file = session.required("infile");
+        return read(session.required("infile"));
+    }
+
+    static GatewayMetadataBackup read(String file) {
         try {
             return AdminCommandFailed.found(
                     ClusterBackupFile.read(Path.of(file)).gateway(), "ERROR: " + file + " has only the monitors' data");

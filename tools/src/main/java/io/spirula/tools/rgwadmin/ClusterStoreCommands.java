@@ -1,17 +1,27 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.store.StoreFormat;
+import io.spirula.rgw.store.copy.RadosMetadataCopy;
 import io.spirula.rgw.store.rados.RadosStore;
 import java.io.PrintStream;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The {@code radosgw-admin} commands for a store on a cluster as a whole. They work without its users and buckets. */
-record ClusterStoreCommands(RadosStore store, AdminParameters parameters, PrintStream out) {
+record ClusterStoreCommands(RadosStore store, Runnable openGateway, AdminParameters parameters, PrintStream out) {
     static final Map<String, Consumer<ClusterStoreCommands>> ALL = Map.of(
-            "upgrade status", ClusterStoreCommands::showFormat,
-            "upgrade finalize", ClusterStoreCommands::finalizeUpgrade);
+            "upgrade status",
+            ClusterStoreCommands::showFormat,
+            "upgrade finalize",
+            ClusterStoreCommands::finalizeUpgrade,
+            "metadata recover",
+            ClusterStoreCommands::recover,
+            "metadata discard-copy",
+            ClusterStoreCommands::discardCopy);
 
     /** Adds the answers for a standalone gateway. */
     static void addTo(Map<String, AdminSubcommand> commands) {
@@ -37,7 +47,35 @@ record ClusterStoreCommands(RadosStore store, AdminParameters parameters, PrintS
     private void finalizeUpgrade() {
         if (!store.wasEmpty()) {
             AdminInvocation.await(store.finalizeUpgrade());
+            openGateway.run(); // This makes the first copy of the metadata.
         }
         showFormat();
+    }
+
+    private void recover() {
+        Optional<Bytes> key = Optional.ofNullable(parameters.get("infile")).stream()
+                .flatMap(file -> BackupCommands.read(file).entries().stream())
+                .filter(entry -> RadosMetadataCopy.isKey(entry.row(), entry.cell()))
+                .map(GatewayMetadataBackup.Entry::value)
+                .findFirst();
+        if (AdminInvocation.await(store.metadataCopy().recover(key, isForced()))) {
+            openGateway.run();
+            out.println("recovered the users, buckets and settings; if a pool was deleted, restart the gateways");
+        } else {
+            out.println("the users, buckets and settings are intact");
+        }
+    }
+
+    private void discardCopy() {
+        if (!isForced()) {
+            throw AdminCommandFailed.invalid(
+                    "ERROR: if the metadata pool is lost, this removes the last copy of the users,"
+                            + " the buckets and the key for SSE-S3 (requires --yes-i-really-mean-it)");
+        }
+        AdminInvocation.await(store.metadataCopy().discard());
+    }
+
+    private boolean isForced() {
+        return parameters.isOn("yes-i-really-mean-it");
     }
 }

@@ -151,7 +151,11 @@ public final class RadosgwAdmin {
             if (onStore != null && !arguments.parameters().has("standalone")) {
                 openCluster(
                         common.config(),
-                        (store, _) -> onStore.accept(new ClusterStoreCommands(store, arguments.parameters(), out)));
+                        (store, reactor) -> onStore.accept(new ClusterStoreCommands(
+                                store,
+                                () -> runOn(store, reactor, common.config(), _ -> {}),
+                                arguments.parameters(),
+                                out)));
                 return 0;
             }
             UserAdmin.UserDefaults defaults = UserAdmin.UserDefaults.of(common.config());

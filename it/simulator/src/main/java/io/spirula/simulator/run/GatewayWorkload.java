@@ -341,6 +341,8 @@ final class GatewayWorkload {
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, GatewayPools.DATA, objects))
                 .thenCompose(x -> new PackCheck(this, objects).run(operator))
+
+                .thenCompose(x -> LostMetadataCheck.run(last.gateway()))
                 .thenCompose(x -> AsyncLoop.each(targets, target -> delete(client, target.path())))
                 .thenCompose(x -> compareUsage(last, Map.of()))
                 .thenCompose(x -> AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))

@@ -44,6 +44,7 @@ import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
+import io.spirula.rgw.store.copy.CopyPools;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
@@ -679,6 +680,11 @@ class LostBucketIndexTest {
         s3.host.crash();
         loseIndex();
         names(GatewayPools.META).forEach(name -> get(pool(GatewayPools.META).remove(Bytes.of(name))));
+        get(pool("default.rgw.control").remove(Bytes.of("notices")));
+        get(get(operator.async().ioCtx(GatewayPools.DATA))
+                .withNamespace(CopyPools.NAMESPACE)
+                .async()
+                .remove(Bytes.of("head")));
 
         s3 = new Gateway();
         get(backup.restore(s3.layer));

@@ -28,7 +28,9 @@ final class StoreClient implements AutoCloseable {
         for (String pool : rados.pools()) {
             if (pool.startsWith("default.rgw.")) {
                 IoCtx io = rados.ioCtx(pool);
-                io.objects().forEach(object -> io.remove(object.name()));
+                io.withAllNamespaces()
+                        .objects()
+                        .forEach(object -> io.withNamespace(object.namespace()).remove(object.name()));
             }
         }
     }

@@ -84,8 +84,10 @@ class BackupGuideTest {
             String key = "radosgw-admin user info --access-key BOB\n";
             guide.run(SITE + users.getFirst() + key).ok();
             assertThat(guide.run(SITE + users.getLast()).err()).contains("the gateway has users or buckets");
-            guide.run(SITE + "rados -p default.rgw.meta rm table.root\n" + users.getLast() + key)
-                    .ok();
+            String lose = SITE + "rados -p default.rgw.meta rm table.root\n";
+            assertThat(guide.run(lose + key).err()).contains("run 'radosgw-admin metadata recover'");
+            guide.run(SITE + users.get(1) + key).ok();
+            guide.run(lose + users.get(2) + users.getLast() + key).ok();
         } finally {
             guide.run("vstart destroy --dir /tmp/c");
         }

@@ -103,8 +103,8 @@ public final class FormatGate {
                         watchers.forEach(
                                 each -> old.replace(each.client().number(), each.client() + " at " + each.addr()));
                         throw new StoreException(
-                                "gateways of release 0.1 are running, so the upgrade was not finalized: upgrade or stop "
-                                        + String.join(", ", old.values()));
+                                "gateways of release 0.1 are running, so the upgrade was not finalized:"
+                                        + " upgrade or stop " + String.join(", ", old.values()));
                     });
         });
     }

@@ -11,6 +11,7 @@ import io.spirula.rgw.store.StoreException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** The pools of the gateway. They have the names that Ceph's gateway gives them in its default zone. */
@@ -20,6 +21,9 @@ public final class GatewayPools {
     public static final String DATA = "default.rgw.buckets.data";
 
     static final String CONTROL = "default.rgw.control";
+
+    /** The pools that keep the key of the metadata's copy, in case the metadata and control pools are both lost. */
+    static final List<String> OF_SPARE_KEYS = List.of(".rgw.root", "default.rgw.log");
 
     private static final int FEW_PGS = 8;
     private static final int INDEX_PGS = 16;
@@ -36,6 +40,18 @@ public final class GatewayPools {
     static boolean mayHoldBlobs(String pool) {
         return !List.of(".rgw.root", "default.rgw.log", CONTROL, META, INDEX).contains(pool)
                 && StorageClassPlacement.isValidPool(pool);
+    }
+
+    /** Returns the existing pools of the application rgw that may hold blobs, with their numbers of PGs. */
+    static Map<String, Integer> dataPools(OsdMap map) {
+        Map<String, Integer> pgNums = new TreeMap<>();
+        map.pools().forEach((id, pool) -> {
+            String name = String.valueOf(map.poolName(id));
+            if (name.equals(DATA) || pool.applications().containsKey("rgw") && mayHoldBlobs(name)) {
+                pgNums.put(name, pool.pgNum());
+            }
+        });
+        return pgNums;
     }
 
     /** Returns the names of the pools that a gateway creates, with their first numbers of PGs. */

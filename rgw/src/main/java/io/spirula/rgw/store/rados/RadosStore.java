@@ -24,6 +24,8 @@ import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.copy.CopyPools;
+import io.spirula.rgw.store.copy.RadosMetadataCopy;
 import io.spirula.rgw.store.format.FormatGate;
 import io.spirula.rgw.store.format.ShardFence;
 import java.util.HashMap;
@@ -54,6 +56,7 @@ public final class RadosStore implements GatewayStore {
     private final RadosShardOmapStore metaShards;
     private final RadosShardOmapStore indexShards;
     private final RadosStoreUpgrade upgrade;
+    private final RadosMetadataCopy metadataCopy;
     private boolean wasEmpty;
     private final Map<String, ShardMap> tables = new LruMap<>(KNOWN_TABLES);
 
@@ -78,6 +81,24 @@ public final class RadosStore implements GatewayStore {
         this.indexShards =
                 new RadosShardOmapStore(pool(GatewayPools.INDEX), new ShardFence(gate, ShardFence.Blocks.WRITES));
         this.upgrade = new RadosStoreUpgrade(context, gate, metaShards);
+        this.metadataCopy = new RadosMetadataCopy(
+                new RadosMetadataCopy.Driver(
+                        this,
+                        gate,
+                        upgrade::persist,
+                        context.reactor(),
+                        context.random(),
+                        resharder.background(),
+                        RadosErrors::of),
+                shardedTable(GatewayStorageLayer.ROOT),
+                control,
+                RadosCacheInvalidationChannel.OBJECT,
+                new CopyPools(
+                        rados,
+                        settings.timeout(),
+                        () -> GatewayPools.dataPools(osdMap.get()),
+                        GatewayPools.DATA,
+                        GatewayPools.OF_SPARE_KEYS));
         this.notices = new RadosCacheInvalidationChannel(
                 pool(GatewayPools.CONTROL),
                 context.reactor(),
@@ -161,7 +182,10 @@ public final class RadosStore implements GatewayStore {
         StoreNameValidator.check(name);
         RadosTableLifecycle table = new RadosTableLifecycle(objects(name), name);
         return context.call(() -> name.equals(GatewayStorageLayer.ROOT)
-                ? table.create().thenCompose(v -> upgrade.persist())
+                ? metadataCopy
+                        .requireOriginal()
+                        .thenCompose(v -> table.create())
+                        .thenCompose(v -> upgrade.persist())
                 : table.create());
     }
 
@@ -177,6 +201,15 @@ public final class RadosStore implements GatewayStore {
     @Override
     public Table table(String name) {
         StoreNameValidator.check(name);
+        return name.equals(GatewayStorageLayer.ROOT) ? metadataCopy.table() : shardedTable(name);
+    }
+
+    @Override
+    public RadosMetadataCopy metadataCopy() {
+        return metadataCopy;
+    }
+
+    private Table shardedTable(String name) {
         return new RadosTable(context, () -> tables.computeIfAbsent(name, this::newShardMap));
     }
 

@@ -126,13 +126,7 @@ record RadosStoreRepair(
     public List<String> places(StorageClassPlacement placement) {
         Set<String> pools = new TreeSet<>(placement.pools().values());
         pools.add(GatewayPools.DATA);
-        OsdMap map = osdMap.get();
-        map.pools().forEach((id, pool) -> {
-            String name = String.valueOf(map.poolName(id));
-            if (pool.applications().containsKey("rgw") && GatewayPools.mayHoldBlobs(name)) {
-                pools.add(name);
-            }
-        });
+        pools.addAll(GatewayPools.dataPools(osdMap.get()).keySet());
         return pools.stream().map(StorageClassPlacement::placeOfPool).toList();
     }
 
