@@ -24,6 +24,12 @@ public record Backtrace(Map<String, Bytes> attributes) {
     /** A random value that changes with each write of {@link #VERSION}, for a compare-and-set. */
     static final String REVISION = "rgw.revision";
 
+    /**
+     * Says that the first record was written before the upload's commit, with {@link #SET} as its revision. That record
+     * is doubtful once the revision has been removed, which works in a full pool.
+     */
+    static final String PROVISIONAL = "rgw.provisional";
+
     static final String PARTS = "rgw.parts";
 
     /** Says that the index no longer has the blob. The value is {@link #BY_DELETION} or {@link #BY_REPLACEMENT}. */
@@ -111,7 +117,17 @@ public record Backtrace(Map<String, Bytes> attributes) {
 
     /** Returns whether a change of the version has begun, and its outcome was never recorded. */
     public boolean isPending() {
-        return isUnsettled() || !pendingBefore(Instant.MAX).isEmpty();
+        return isUnsettled() || isRevoked() || !pendingBefore(Instant.MAX).isEmpty();
+    }
+
+    /** Returns whether the record was written before the commit of its upload, which may never have followed. */
+    public boolean isProvisional() {
+        return isRevoked() || revision().equals(SET);
+    }
+
+    /** Returns whether a provisional record belongs to an upload whose {@link UploadClaim} was revoked. */
+    boolean isRevoked() {
+        return attributes.containsKey(PROVISIONAL) && revision().isEmpty();
     }
 
     /** Returns whether a change has begun at an unknown time, without space for a pending mark. */

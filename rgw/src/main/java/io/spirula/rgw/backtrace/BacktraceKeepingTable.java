@@ -11,7 +11,6 @@ import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.ForwardingTable;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.util.HashMap;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A failure to mark a backtrace fails the commit before it starts. A failure after the commit is only logged: the
  * backtrace then stays pending or incomplete, and a rebuild reports the version as doubtful.
  */
-public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, BackgroundTasks background)
+public record BacktraceKeepingTable(ClaimRevokingTable table, BacktraceStore backtraces, BackgroundTasks background)
         implements ForwardingTable {
     private static final String TASK = "update the backtrace of an object";
 
@@ -46,8 +45,18 @@ public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, Back
     /** A version with blobs as it is before or after a change. */
     private record AnchoredVersion(PlacedVersion placed, List<Part> parts) {}
 
+    /** Keeps a rebuild from restoring an uncommitted upload of a key, after a deletion that has found nothing. */
+    public CompletableFuture<Boolean> revokeClaim(Bytes key) {
+        return table.revoke(key);
+    }
+
     @Override
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
+        return commit(change, null);
+    }
+
+    /** Commits a change. If an upload is given, it writes the data and the record of the new current version. */
+    CompletableFuture<Boolean> commit(RowCompareAndSet change, @Nullable ProvisionalUpload upload) {
         Map<String, PlacedVersion> before = versions(change, change.expected());
         Map<String, PlacedVersion> after = versions(change, change.values());
         before.entrySet().removeIf(e -> e.getValue().equals(after.get(e.getKey())) && after.remove(e.getKey()) != null);
@@ -67,7 +76,7 @@ public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, Back
         Map<String, List<Part>> partsRead = new HashMap<>();
         return anchors(change, before, change.expected(), partsRead)
                 .thenCompose(old -> anchors(change, after, change.values(), partsRead)
-                        .thenCompose(now -> new MarkedCommit(change, old, now, current, neighbour, adds).run()));
+                        .thenCompose(now -> new MarkedCommit(change, old, now, current, neighbour, adds).run(upload)));
     }
 
     /** The commit of a change that concerns backtraces. */
@@ -104,16 +113,25 @@ public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, Back
             this.addsObject = addsObject;
         }
 
-        CompletableFuture<Boolean> run() {
+        CompletableFuture<Boolean> run(@Nullable ProvisionalUpload upload) {
             Supplier<CompletableFuture<Void>> unmark = () -> forAll(before.keySet(), anchor -> refresh(anchor, before));
-            return CompletableFuture.allOf(
-                            before.keySet().stream().map(this::markPending).toArray(CompletableFuture[]::new))
-                    .thenCompose(x -> table.commit(change))
+            CompletableFuture<Void> marked = CompletableFuture.allOf(
+                    before.keySet().stream().map(this::markPending).toArray(CompletableFuture[]::new));
+            CompletableFuture<Void> prepared = upload == null
+                    ? marked
+                    : CompletableFuture.allOf(
+                                    marked,
+                                    upload.write(Objects.requireNonNull(current).stored()))
+                            .exceptionallyCompose(error -> {
+                                background.start(TASK, unmark);
+                                return CompletableFuture.failedFuture(error);
+                            });
+            return prepared.thenCompose(x -> table.commit(change))
                     // After other errors the change may still be applied, so the marks must stay.
                     .exceptionallyCompose(error -> Futures.cause(error) instanceof StoreException.Full
                             ? unmark.get().thenCompose(x -> CompletableFuture.failedFuture(error))
                             : CompletableFuture.failedFuture(error))
-                    .thenCompose(held -> (held ? record() : unmark.get()).thenApply(x -> held));
+                    .thenCompose(held -> (held ? record(upload != null) : unmark.get()).thenApply(x -> held));
         }
 
         /**
@@ -132,14 +150,19 @@ public record BacktraceKeepingTable(Table table, BacktraceStore backtraces, Back
         }
 
         /** Records the outcome of a change that was committed. */
-        private CompletableFuture<Void> record() {
+        private CompletableFuture<Void> record(boolean hasProvisionalRecord) {
             before.keySet().stream()
                     .filter(anchor -> !after.containsKey(anchor))
                     // The pending mark already keeps the version from being revived, so the client need not wait.
                     .forEach(anchor ->
                             background.start(TASK, () -> backtraces.markDeleted(anchor, hasSuccessor(anchor), mark)));
+            if (hasProvisionalRecord) { // The pending mark also covers the version that has become noncurrent.
+                before.keySet().stream()
+                        .filter(after::containsKey)
+                        .forEach(anchor -> background.start(TASK, () -> update(anchor)));
+            }
             return CompletableFuture.allOf(
-                    forAll(after.keySet(), this::update),
+                    forAll(hasProvisionalRecord ? Set.of() : after.keySet(), this::update),
                     neighbour == null
                             ? CompletableFuture.allOf()
                             : background.run(TASK, () -> backtraces.refreshOlder(table, change.row(), neighbour)));

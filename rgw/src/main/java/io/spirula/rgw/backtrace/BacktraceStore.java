@@ -241,7 +241,7 @@ public record BacktraceStore(
                 isCurrent ? completedFuture(List.of()) : newerWithoutBlobs(index, key, current, wanted, old);
         return newer.thenCompose(found -> {
             VersionRecord record = outlined(new VersionRecord(indexed.version.stored(), isCurrent, found));
-            if (marks.isEmpty() && !old.isUnsettled() && record.equals(old.version())) {
+            if (marks.isEmpty() && !old.isUnsettled() && !old.isRevoked() && record.equals(old.version())) {
                 return completedFuture(AttemptOutcome.done(false));
             }
             // The write gives an unsettled backtrace a mark, which the next attempt may be allowed to remove.

@@ -36,7 +36,13 @@ public record BlobOwner(String bucketId, Bytes key, long maxLength, int pieceByt
 
     /** Writes one piece of a blob that has this owner. */
     public CompletableFuture<Void> write(BlobStore blobs, String id, long index, Bytes data) {
-        Map<String, Bytes> attributes = new TreeMap<>(Map.of(Backtrace.OWNER, CODEC.toBytes(this)));
+        return write(blobs, id, index, data, Map.of());
+    }
+
+    /** Writes one piece together with further attributes of the backtrace. */
+    public CompletableFuture<Void> write(BlobStore blobs, String id, long index, Bytes data, Map<String, Bytes> more) {
+        Map<String, Bytes> attributes = new TreeMap<>(more);
+        attributes.put(Backtrace.OWNER, CODEC.toBytes(this));
         if (index == 0) {
             attributes.put(Backtrace.SETTLED, Backtrace.SET);
         }

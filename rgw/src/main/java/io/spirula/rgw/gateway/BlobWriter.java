@@ -5,6 +5,9 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
+import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.backtrace.ProvisionalUpload;
+import io.spirula.rgw.backtrace.UploadClaim;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.ChunkCipher;
@@ -18,6 +21,7 @@ import io.spirula.rgw.stream.BufferRetention;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -50,13 +54,15 @@ final class BlobWriter {
      * @param md5 the MD5 of these bytes in hexadecimal digits
      * @param inline the data itself, if there is no blob
      * @param intent the garbage collection entry that covers the blob until an object refers to it
+     * @param deferred the blob, if the caller has yet to {@linkplain #deferDurability make it durable}
      */
     record WriteResult(
             long size,
             String md5,
             Bytes inline,
             @Nullable BlobRef blob,
-            GarbageEntry.@Nullable PreUploadGcEntry intent) {
+            GarbageEntry.@Nullable PreUploadGcEntry intent,
+            @Nullable DeferredBlob deferred) {
         /**
          * Adds the removal of the upload's garbage collection entry to the bucket index update that stores the object,
          * so that the data is kept.
@@ -85,6 +91,7 @@ final class BlobWriter {
     /** Received bytes that did not fit into the current piece. */
     private Bytes rest = Bytes.EMPTY;
 
+    private boolean defers;
     private boolean ended;
     private long size;
     private long storedSize;
@@ -112,6 +119,11 @@ final class BlobWriter {
         this.source = source;
     }
 
+    /** Makes {@link #write} pass on a blob as soon as it has been received. A single piece is not even sent. */
+    void deferDurability() {
+        defers = true;
+    }
+
     /**
      * Reads the stream to its end and stores it.
      *
@@ -126,6 +138,10 @@ final class BlobWriter {
                         .thenCompose(use)
                         .exceptionallyCompose(error -> {
                             Throwable cause = Futures.cause(error);
+                            if (written.deferred != null && !written.deferred.isDurable) {
+                                written.deferred.abandon();
+                                return CompletableFuture.failedFuture(cause);
+                            }
                             return written.intent == null
                                     ? CompletableFuture.failedFuture(cause)
                                     : discard(written.intent, cause);
@@ -174,11 +190,11 @@ final class BlobWriter {
     private CompletableFuture<WriteResult> write(long expectedLength, int inlineLimit) {
         S3Error.ENTITY_TOO_LARGE.throwIf(expectedLength > MAX_BYTES);
         piece = new ByteAccumulator((int) Math.min(inlineLimit + 1, expectedLength < 0 ? 0 : stored(expectedLength)));
-        return fill(inlineLimit + 1)
+        return fill(inlineLimit + 1, false)
                 .thenCompose(x -> piece.size() <= inlineLimit
                         ? digest(piece.toBytes())
                                 .thenApply(y -> new WriteResult(
-                                        size, md5.value().hex(), piece.toBytes().compact(), null, null))
+                                        size, md5.value().hex(), piece.toBytes().compact(), null, null, null))
                         : writeBlob(expectedLength))
                 .whenComplete((written, error) -> source.close());
     }
@@ -195,41 +211,122 @@ final class BlobWriter {
         String id = names.blob(bucketId);
         BlobRef planned = new BlobRef(place, id, expected, pieceBytes);
         GarbageEntry.PreUploadGcEntry intent = GarbageEntry.PreUploadGcEntry.of(planned, names.now());
-        BlobStore blobs = store.blobs(place);
         if (expectedLength >= 0) { // Otherwise the first piece grows, because most objects are short.
             Bytes begun = piece.toBytes();
             beginPiece((int) Math.min(pieceBytes, expected));
             piece.add(begun);
         }
-        CompletableFuture<WriteResult> result = table.commit(intent.announce(key))
-                .thenCompose(x -> AsyncLoop.whileTrue(() -> fill(pieceBytes).thenCompose(y -> {
-                    S3Error.ENTITY_TOO_LARGE.throwIf(size > MAX_BYTES);
-                    if (piece.size() == 0) {
-                        return CompletableFuture.completedFuture(false);
-                    }
-                    // Pieces are digested and written while the next one arrives.
-                    CompletableFuture<Void> digest = digest(piece.toBytes());
-                    return awaitWriteSlot(memory).thenApply(z -> {
-                        track(CompletableFuture.allOf(writePiece(blobs, planned), digest), memory);
-                        beginPiece(ended && rest.isEmpty() ? 0 : Math.clamp(expected - storedSize, 0, pieceBytes));
-                        return true;
-                    });
-                })))
-                .thenCompose(x -> written())
+        DeferredBlob blob = new DeferredBlob(planned, intent, memory);
+        boolean mayBuffer = defers && (expectedLength < 0 || expected <= pieceBytes);
+        CompletableFuture<WriteResult> result = (mayBuffer ? fill(pieceBytes, true) : CompletableFuture.allOf())
+                .thenCompose(x -> mayBuffer && ended && rest.isEmpty()
+                        ? digest(piece.toBytes())
+                        : blob.announce(new RowCompareAndSet(key)).thenCompose(y -> stream(planned, memory)))
+                .thenCompose(x -> defers ? digested : blob.write(Map.of()))
                 .thenApply(x -> new WriteResult(
-                        size, md5.value().hex(), Bytes.EMPTY, new BlobRef(place, id, storedSize, pieceBytes), intent));
+                        size,
+                        md5.value().hex(),
+                        Bytes.EMPTY,
+                        new BlobRef(place, id, storedSize, pieceBytes),
+                        intent,
+                        defers ? blob : null));
         Futures.whenDone(result, (written, error) -> {
+            if (error != null) {
+                blob.abandon();
+            }
+        });
+        return result;
+    }
+
+    /** Reads the stream to its end, and starts the write of each piece. */
+    private CompletableFuture<Void> stream(BlobRef planned, StreamBuffers.Reservation memory) {
+        int pieceBytes = planned.pieceBytes();
+        return AsyncLoop.whileTrue(() -> fill(pieceBytes, false).thenCompose(y -> {
+            S3Error.ENTITY_TOO_LARGE.throwIf(size > MAX_BYTES);
+            if (piece.size() == 0) {
+                return CompletableFuture.completedFuture(false);
+            }
+            // Pieces are digested and written while the next one arrives.
+            CompletableFuture<Void> digest = digest(piece.toBytes());
+            return awaitWriteSlot(memory).thenApply(z -> {
+                track(CompletableFuture.allOf(writePiece(planned, Map.of()), digest), memory);
+                beginPiece(ended && rest.isEmpty() ? 0 : Math.clamp(planned.length() - storedSize, 0, pieceBytes));
+                return true;
+            });
+        }));
+    }
+
+    /** The upload's blob. It holds the upload's memory until it is durable or abandoned. */
+    final class DeferredBlob implements ProvisionalUpload.ReceivedBlob {
+        private final BlobRef planned;
+        private final GarbageEntry.PreUploadGcEntry intent;
+        private final StreamBuffers.Reservation memory;
+        private boolean mayBeAnnounced;
+        private boolean isAnnounced;
+        private boolean mayHaveRecord;
+        private boolean isDurable;
+
+        private DeferredBlob(BlobRef planned, GarbageEntry.PreUploadGcEntry intent, StreamBuffers.Reservation memory) {
+            this.planned = planned;
+            this.intent = intent;
+            this.memory = memory;
+        }
+
+        @Override
+        public BlobAddress address() {
+            return planned.address();
+        }
+
+        @Override
+        public boolean isBuffered() {
+            return pieces == 0;
+        }
+
+        @Override
+        public CompletableFuture<Boolean> announce(RowCompareAndSet change) {
+            if (isAnnounced) {
+                change.expect(intent.cell(), intent.listed());
+            } else {
+                change.addAll(intent.announce(key));
+            }
+            mayBeAnnounced = true;
+            return table.commit(change).thenApply(held -> {
+                isAnnounced |= held;
+                return held;
+            });
+        }
+
+        @Override
+        public CompletableFuture<Void> write(Map<String, Bytes> attributes) {
+            if (piece.size() > 0) {
+                mayHaveRecord = !attributes.isEmpty();
+                track(writePiece(planned, attributes), memory);
+            }
+            piece.release();
+            return written().thenRun(() -> {
+                isDurable = true;
+                memory.release();
+            });
+        }
+
+        /** Frees the memory of an upload that has failed before its commit, and starts to remove its data. */
+        private void abandon() {
             memory.release();
             piece.release();
-            if (error != null) {
+            if (mayBeAnnounced) {
                 // The writes must have ended first. Their failure is the upload's, which the client sees.
                 store.background()
                         .start(
                                 REMOVE,
-                                () -> written().exceptionally(failure -> null).thenCompose(x -> remove(intent)));
+                                () -> written().exceptionally(failure -> null).thenCompose(x -> removeUnused()));
             }
-        });
-        return result;
+        }
+
+        /** Removes the blob, unless a rebuild of the index may have made an object of its record. */
+        private CompletableFuture<Boolean> removeUnused() {
+            return (mayHaveRecord ? table.commit(intent.withdraw(key)) : CompletableFuture.completedFuture(true))
+                    .thenCompose(held -> held ? remove(intent) : CompletableFuture.completedFuture(false));
+        }
     }
 
     private void beginPiece(int capacity) {
@@ -237,13 +334,16 @@ final class BlobWriter {
         piece = new ByteAccumulator(capacity, store.driver().buffers());
     }
 
-    private CompletableFuture<Void> writePiece(BlobStore blobs, BlobRef blob) {
+    private CompletableFuture<Void> writePiece(BlobRef blob, Map<String, Bytes> attributes) {
         long index = pieces++;
         Bytes data = piece.toBytes();
         return BufferRetention.during(
                 data,
                 () -> store.throttle()
-                        .call(data.size(), () -> blob.owner(bucketId, key).write(blobs, blob.id(), index, data)));
+                        .call(
+                                data.size(),
+                                () -> blob.owner(bucketId, key)
+                                        .write(store.blobs(place), blob.id(), index, data, attributes)));
     }
 
     /**
@@ -263,9 +363,11 @@ final class BlobWriter {
      * Removes the blob of a failed upload now, without waiting for garbage collection, because its space may be needed.
      */
     private CompletableFuture<Boolean> remove(GarbageEntry.PreUploadGcEntry intent) {
+        String id = intent.cell().column().utf8();
+        RowCompareAndSet removal = new RowCompareAndSet(key).remove(intent.cell());
         return store.blobs(place)
-                .remove(intent.cell().column().utf8(), pieces)
-                .thenCompose(x -> table.commit(new RowCompareAndSet(key).remove(intent.cell())));
+                .remove(id, pieces)
+                .thenCompose(x -> defers ? UploadClaim.release(table, id, removal) : table.commit(removal));
     }
 
     /** Completes when the write window and the memory budget allow another piece to be written. */
@@ -292,25 +394,30 @@ final class BlobWriter {
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new));
     }
 
-    /** Reads until the piece has {@code limit} bytes or the stream has ended. */
-    private CompletableFuture<Void> fill(int limit) {
+    /**
+     * Reads until the piece has {@code limit} bytes or the stream has ended.
+     *
+     * @param peeks whether to find out if any bytes follow a full piece
+     */
+    private CompletableFuture<Void> fill(int limit, boolean peeks) {
         return AsyncLoop.whileTrue(() -> {
             int fitting = Math.min(rest.size(), limit - piece.size());
             piece.add(rest.slice(0, fitting));
             rest = rest.slice(fitting, rest.size() - fitting);
             storedSize += fitting;
-            if (piece.size() == limit || ended) {
+            if (piece.size() == limit && !(peeks && rest.isEmpty()) || ended) {
                 return CompletableFuture.completedFuture(false);
             }
-            return (encryptor == null ? source.nextInto(piece.space()) : source.next()).thenApply(data -> {
-                ended = data.isEmpty();
-                if (encryptor != null) {
-                    md5.update(data);
-                }
-                size += data.size();
-                rest = encryptor == null ? data : ended ? encryptor.finish() : encryptor.add(data);
-                return true;
-            });
+            return (encryptor == null && piece.size() < limit ? source.nextInto(piece.space()) : source.next())
+                    .thenApply(data -> {
+                        ended = data.isEmpty();
+                        if (encryptor != null) {
+                            md5.update(data);
+                        }
+                        size += data.size();
+                        rest = encryptor == null ? data : ended ? encryptor.finish() : encryptor.add(data);
+                        return true;
+                    });
         });
     }
 }

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
+import io.spirula.rgw.backtrace.BacktraceKeepingTable;
+import io.spirula.rgw.backtrace.ProvisionalUpload;
 import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
 import io.spirula.rgw.gateway.BucketObjects.RequiredVersionPosition;
 import io.spirula.rgw.gateway.ObjectChangeObserver.ObjectChangeKind;
@@ -179,6 +181,32 @@ record BucketIndex(
     CompletableFuture<ObjectVersion> insert(
             Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, boolean yields) {
         return change(key, insertion(key, condition, draft, yields));
+    }
+
+    /**
+     * Inserts a version whose blob is not durable yet, as a {@link ProvisionalUpload}. If the key is contended, makes
+     * the blob durable first instead.
+     */
+    CompletableFuture<ObjectVersion> insert(
+            Bytes key,
+            Consumer<@Nullable ObjectVersion> condition,
+            VersionFactory draft,
+            boolean yields,
+            ProvisionalUpload.ReceivedBlob blob) {
+        Supplier<CompletableFuture<ObjectVersion>> dataFirst = () -> blob.announce(new RowCompareAndSet(key))
+                .thenAccept(S3Error.OPERATION_ABORTED::throwUnless)
+                .thenCompose(x -> blob.write(Map.of()))
+                .thenCompose(x -> insert(key, condition, draft, yields));
+        if (queues.hasQueue(key) || !(table instanceof BacktraceKeepingTable keeping)) {
+            return dataFirst.get();
+        }
+        var upload = new ProvisionalUpload(keeping, key, blob, guard);
+        // The version must sort as older than those written after the claim, even if this gateway pauses.
+        var view = new BucketIndex(upload, queues, names.frozen(), garbageDelay, observer, journals, guard);
+        return upload.run(() -> view.once(key, view.insertion(key, condition, draft, yields)))
+                .thenCompose(first -> first instanceof AttemptOutcome.Done<ObjectVersion>(ObjectVersion version)
+                        ? CompletableFuture.completedFuture(version)
+                        : dataFirst.get());
     }
 
     /**

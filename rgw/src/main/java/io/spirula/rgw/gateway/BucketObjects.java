@@ -6,6 +6,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.backtrace.BacktraceKeepingTable;
+import io.spirula.rgw.backtrace.ProvisionalUpload;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
@@ -15,6 +17,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Instant;
 import java.util.List;
@@ -148,12 +151,12 @@ public final class BucketObjects {
         long length = draft.expectedLength();
         return counted(1, length, upload -> {
             BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), encryptor);
-            return writer.write(
-                    length,
-                    BlobWriter.INLINE_BYTES,
-                    data -> data.blob() != null
-                            ? insert(key, draft, data, condition, yields)
-                            : admitSmall(draft).thenCompose(unused -> insert(key, draft, data, condition, yields)));
+            if (origin == null
+                    && store.driver().repair().isPresent()
+                    && store.driver().format().includes(StoreFormat.V0_2)) {
+                writer.deferDurability();
+            }
+            return writer.write(length, BlobWriter.INLINE_BYTES, data -> data.blob() != null ? insert(key, draft, data, condition, yields) : admitSmall(draft).thenCompose(unused -> insert(key, draft, data, condition, yields)));
         });
     }
 
@@ -231,18 +234,18 @@ public final class BucketObjects {
         DataLocation content = data.blob() != null
                 ? DataLocation.of(data.blob())
                 : data.size() == 0 ? DataLocation.NONE : DataLocation.INLINE;
-        return index.insert(
-                key,
-                condition,
-                (order, change) -> {
-                    data.adopt(change);
-                    ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
-                    if (version.content().place() == DataLayout.INLINE) {
-                        change.put(BucketIndexEntry.body(version), data.inline());
-                    }
-                    return version;
-                },
-                yields);
+        BucketIndex.VersionFactory factory = (order, change) -> {
+            data.adopt(change);
+            ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
+            if (version.content().place() == DataLayout.INLINE) {
+                change.put(BucketIndexEntry.body(version), data.inline());
+            }
+            return version;
+        };
+        ProvisionalUpload.ReceivedBlob deferred = data.deferred();
+        return deferred == null
+                ? index.insert(key, condition, factory, yields)
+                : index.insert(key, condition, factory, yields, deferred);
     }
 
     ObjectVersion version(
@@ -302,7 +305,12 @@ public final class BucketObjects {
      */
     public CompletableFuture<DeleteResult> delete(
             Bytes key, @Nullable String versionId, String user, Consumer<@Nullable ObjectVersion> condition) {
-        return delete(key, versionId, user, condition, false);
+        return delete(key, versionId, user, condition, false)
+                .thenCompose(result -> result.removed == null
+                                && result.marker == null
+                                && index.table() instanceof BacktraceKeepingTable keeping
+                        ? keeping.revokeClaim(key).thenApply(x -> result)
+                        : CompletableFuture.completedFuture(result));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.backtrace.UploadClaim;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
@@ -348,7 +349,13 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
                     if (!held) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    return isUpload ? remove(garbage.blobs()) : remove(table, entry.row(), cell, garbage.blobs());
+                    RowCompareAndSet removal = new RowCompareAndSet(entry.row()).remove(cell);
+                    return revokeRecord(garbage)
+                            .thenCompose(x -> remove(garbage.blobs()))
+                            .thenCompose(x -> isUpload
+                                    ? CompletableFuture.allOf()
+                                    : UploadClaim.release(table, entry.column().utf8(), removal)
+                                            .thenAccept(y -> {}));
                 });
     }
 
@@ -361,5 +368,14 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
 
     private CompletableFuture<Void> remove(List<BlobRef> blobs) {
         return AsyncLoop.each(blobs, blob -> store.blobs(blob.place()).remove(blob.id(), blob.pieces()));
+    }
+
+    /** Keeps a rebuild of the index from restoring an uncommitted upload whose data is partly removed. */
+    private CompletableFuture<Boolean> revokeRecord(GarbageEntry upload) {
+        return store.repair()
+                .filter(driver -> upload.blobs().size() == 1)
+                .map(driver -> UploadClaim.revokeRecord(
+                        driver, upload.blobs().getFirst().address()))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 }

@@ -8,6 +8,7 @@ import io.spirula.common.stream.ReactorLink;
 import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.rgw.backtrace.BacktraceKeepingTable;
 import io.spirula.rgw.backtrace.BacktraceStore;
+import io.spirula.rgw.backtrace.ClaimRevokingTable;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.message.AccessDeniedLog;
@@ -425,7 +426,7 @@ public final class GatewayStorageLayer {
         return backtraces.isEmpty()
                 ? index
                 : new PackNotingTable(
-                        new BacktraceKeepingTable(index, backtraces.get(), background()),
+                        new BacktraceKeepingTable(new ClaimRevokingTable(index, backtraces.get().driver()), backtraces.get(), background()),
                         store,
                         BucketIndexEntry.SMALL_VERSIONS,
                         clock,

@@ -55,4 +55,21 @@ record IdGenerator(Clock clock, RandomGenerator random) {
     private static String hex(long value) {
         return HexFormat.of().toHexDigits(value);
     }
+
+    /** Returns a generator whose time of day stays the current one. */
+    IdGenerator frozen() {
+        Instant now = clock.now();
+        Clock stopped = new Clock() {
+            @Override
+            public Instant now() {
+                return now;
+            }
+
+            @Override
+            public long nanoTime() {
+                return clock.nanoTime();
+            }
+        };
+        return new IdGenerator(stopped, random);
+    }
 }

@@ -7,6 +7,7 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.backtrace.BlobOwner;
+import io.spirula.rgw.backtrace.UploadClaim;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
@@ -21,6 +22,8 @@ import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +40,9 @@ import java.util.function.Consumer;
 final class LostEntrySearch {
     private static final int PAGE = 1000;
     private static final int PARALLEL = 32;
+
+    /** The age up to which an upload that has recorded its version is expected to commit it. */
+    private static final Duration COMMIT_TIME = Duration.ofMinutes(1);
 
     private final GatewayStorageLayer gateway;
     private final BacktraceStore backtraces;
@@ -128,11 +134,44 @@ final class LostEntrySearch {
     }
 
     /**
-     * Looks for a blob among the doubtful objects, the versions and the garbage. A blob moves only in this direction,
-     * so a concurrent change cannot hide it.
+     * Compares a record with the index. A provisional one may belong to a running upload, so the upload's garbage entry
+     * is read first: without it, no commit can follow. The upload may also have committed another version.
      */
     private CompletableFuture<Boolean> compare(BlobAddress blob, RecordedVersion recorded) {
         Bytes key = Objects.requireNonNull(recorded.anchor().owner()).key();
+        if (!recorded.anchor().isProvisional()) {
+            return compare(blob, recorded, new RowCompareAndSet(key));
+        }
+        CellAddress cell = GarbageEntry.cell(blob.id());
+        return index.read(key, List.of(cell)).thenCompose(cells -> {
+            Bytes upload = cells.get(cell);
+            if (upload != null && GarbageEntry.CODEC.fromBytes(upload).due().equals(Instant.EPOCH)) {
+                return completedFuture(false); // The upload has failed, and its data is being removed.
+            }
+            if (upload != null
+                    && recorded.version()
+                            .modified()
+                            .plus(COMMIT_TIME)
+                            .isAfter(gateway.clock().now())) {
+                progress.say("skipping the blob " + blob.id() + ", whose upload is less than a minute old");
+                return completedFuture(false);
+            }
+            return backtraces
+                    .read(blob)
+                    .thenCompose(now -> recorded.record().equals(now.version())
+                            ? compare(blob, recorded, new RowCompareAndSet(key).expect(cell, upload))
+                            : completedFuture(false));
+        });
+    }
+
+    /**
+     * Looks for a blob among the doubtful objects, the versions and the garbage. A blob moves only in this direction,
+     * so a concurrent change cannot hide it.
+     *
+     * @param change the preconditions for listing the version as missing
+     */
+    private CompletableFuture<Boolean> compare(BlobAddress blob, RecordedVersion recorded, RowCompareAndSet change) {
+        Bytes key = change.row();
         return has(key, DoubtfulObject.cell(blob.id()))
                 .thenCompose(isListed -> isListed
                         ? completedFuture(false)
@@ -157,7 +196,7 @@ final class LostEntrySearch {
                                                             recorded.version().id(),
                                                             List.of()),
                                                     new RowCompareAndSet(key))
-                                            : listUnlessGarbage(key, blob, recorded);
+                                            : listUnlessGarbage(change, blob, recorded);
                                 }));
     }
 
@@ -166,13 +205,14 @@ final class LostEntrySearch {
      * entries of the version's upload. These are removed, because garbage collection or an abort would destroy its
      * data.
      */
-    private CompletableFuture<Boolean> listUnlessGarbage(Bytes key, BlobAddress blob, RecordedVersion recorded) {
+    private CompletableFuture<Boolean> listUnlessGarbage(
+            RowCompareAndSet change, BlobAddress blob, RecordedVersion recorded) {
         BlobOwner owner = Objects.requireNonNull(recorded.anchor().owner());
         List<BlobRef> blobs = recorded.blobs().isEmpty()
                 ? List.of(new BlobRef(blob.place(), blob.id(), owner.maxLength(), owner.pieceBytes()))
                 : recorded.blobs();
         Set<String> ids = Set.copyOf(blobs.stream().map(BlobRef::id).toList());
-        RowCompareAndSet change = new RowCompareAndSet(key);
+        Bytes key = change.row();
         List<GarbageEntry> deletions = new ArrayList<>();
         return eachOfKey(TableSection.GARBAGE, key, entry -> {
                     CellAddress cell = new CellAddress(TableSection.GARBAGE, entry.column());
@@ -201,6 +241,9 @@ final class LostEntrySearch {
                                         recorded.version().id(),
                                         blobs),
                                 change)
+                        : completedFuture(false))
+                .thenCompose(isListed -> isListed
+                        ? UploadClaim.release(index, blob.id(), new RowCompareAndSet(key))
                         : completedFuture(false));
     }
 

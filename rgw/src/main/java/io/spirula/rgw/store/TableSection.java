@@ -30,6 +30,8 @@ public enum TableSection {
     GARBAGE('g'),
     /** Blobs that the rebuild of a bucket index has found but not restored, by blob id. They await a decision. */
     DOUBTFUL('f'),
+    /** The upload of an object whose backtrace may record a version that has not been committed. */
+    UPLOAD_CLAIM('w'),
     /** Multisite tombstones of deleted versions, by version id. They keep other zones from bringing a version back. */
     REMOVED('r'),
     /** The multisite sync log: changes of versions that other zones have not acknowledged yet. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.message.op.OsdOp;
@@ -27,6 +28,7 @@ import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.MultipartUploads;
@@ -36,12 +38,15 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.repair.RepairProgress;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
+import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
 import io.spirula.rgw.store.copy.CopyPools;
@@ -416,6 +421,7 @@ class LostBucketIndexTest {
             setVersioning("Enabled");
         }
         Map<String, Optional<ObjectVersion>> committed = new TreeMap<>();
+        Bytes replacement = data(17 << 10);
         boolean wasCutOff = true;
         for (int events = 0; wasCutOff; events += 2) {
             String key = "key" + events;
@@ -424,7 +430,7 @@ class LostBucketIndexTest {
             mortal.send("HEAD", "/bkt/" + key);
             CompletableFuture<?> task = switch (request) {
                 case "restrict" -> restrict(mortal, key);
-                case "replace" -> mortal.client.send("PUT", "/bkt/" + key, data(17 << 10));
+                case "replace" -> mortal.client.send("PUT", "/bkt/" + key, replacement);
                 default -> mortal.client.send("DELETE", "/bkt/" + key);
             };
             wasCutOff = mortal.diesDuring(task, events);
@@ -437,10 +443,114 @@ class LostBucketIndexTest {
         assertThat(report).contains("change_interrupted");
         committed.forEach((key, version) -> {
             ObjectVersion found = find(key);
-            if (found != null || !report.contains('"' + key + '"')) {
+            if (request.equals("replace") && found != null && !version.equals(Optional.of(found))) {
+                // The data pool is the same just before and just after the commit of an upload.
+                assertThat(s3.send("GET", "/bkt/" + key).body()).isEqualTo(replacement);
+                assertThat(report).contains('"' + key + '"');
+            } else if (found != null || !report.contains('"' + key + '"')) {
                 assertThat(Optional.ofNullable(found)).as(key).isEqualTo(version);
             }
         });
+    }
+
+    @Test
+    void anUploadOfOnePieceWritesToTheDataPoolOnce() {
+        assertThat(cost("PUT", "/bkt/least", (16 << 10) + 1)).isEqualTo("3 of 4");
+        assertThat(cost("PUT", "/bkt/most", 4 << 20)).isEqualTo("3 of 4");
+        assertThat(s3.counter.dataWrites()).isEqualTo(2);
+        int before = s3.counter.roundTrips();
+        var draft = new NewObjectMetadata("anna", "STANDARD", -1, Bytes.EMPTY, Map.of(), Map::of);
+        get(s3.layer.objects(s3.bucket()).put(Bytes.of("pieces"), draft, ByteSource.of(data((4 << 20) + 1)), _ -> {}));
+        assertThat(s3.counter.roundTrips() - before).isEqualTo(4);
+        loseIndex();
+
+        assertThat(s3.check("fix")).contains("\"restored_versions\":3").doesNotContain("doubtful");
+    }
+
+    /** Leaves an upload whose data and record are durable, and whose gateway has died before the commit. */
+    private void leaveUncommittedUpload(String key) {
+        Gateway mortal = new Gateway();
+        var upload = pauseUpload(mortal, key, new CompletableFuture<>());
+        assertThat(mortal.diesDuring(upload, 0)).isTrue();
+    }
+
+    @Test
+    void anUncommittedUploadOutlivesNoLaterChangeOfItsKey() {
+        List<String> gone = List.of("absent", "existing", "small", "shortLived");
+        put("existing");
+        gone.forEach(this::leaveUncommittedUpload);
+        leaveUncommittedUpload("large");
+        put("large");
+        put("shortLived");
+        s3.send("PUT", "/bkt/small", data(10)).expect(200, "a PUT");
+        List.of("absent", "existing", "shortLived")
+                .forEach(key -> s3.send("DELETE", "/bkt/" + key).expect(204, key));
+        gone.forEach(stored::remove);
+        loseIndex();
+
+        assertThat(s3.check("fix")).contains("\"num_doubtful_objects\":5");
+        gone.forEach(key -> s3.send("GET", "/bkt/" + key).expect(404, key));
+        assertAllReadable(s3);
+    }
+
+    @Test
+    void anUncommittedUploadIsCollectedWithItsClaim() {
+        leaveUncommittedUpload("key");
+        assertThat(names(GatewayPools.DATA)).hasSize(1);
+        Clock tomorrow = new Clock() {
+            @Override
+            public Instant now() {
+                return s3.host.now().plus(Duration.ofHours(25));
+            }
+
+            @Override
+            public long nanoTime() {
+                return s3.host.nanoTime();
+            }
+        };
+
+        get(new GarbageCollector(s3.layer.store(), s3.layer.buckets(), new ActiveDownloads(tomorrow), tomorrow)
+                .collect(false));
+
+        assertThat(names(GatewayPools.DATA)).isEmpty();
+        assertThat(cost("PUT", "/bkt/key", 17 << 10)).isEqualTo("3 of 4");
+    }
+
+    /** Starts an upload that waits for {@code verdict} between the write of its data and its commit. */
+    private CompletableFuture<ObjectVersion> pauseUpload(Gateway gateway, String key, CompletableFuture<Void> verdict) {
+        var draft = new NewObjectMetadata("anna", "STANDARD", 17 << 10, Bytes.EMPTY, Map.of(), Map::of);
+        var upload = gateway.layer
+                .objects(gateway.bucket())
+                .requiring(() -> gateway.counter.dataWrites() > 0 ? verdict : CompletableFuture.allOf())
+                .put(Bytes.of(key), draft, ByteSource.of(data(17 << 10)), _ -> {});
+        simulation.runFor(Duration.ofMillis(200));
+        return upload;
+    }
+
+    @Test
+    void aRefusedUploadWhoseDataCouldNotBeRemovedIsNotRestored() {
+        CompletableFuture<Void> verdict = new CompletableFuture<>();
+        var upload = pauseUpload(new Gateway(), "key", verdict);
+        loseIndex();
+        verdict.completeExceptionally(S3Error.ACCESS_DENIED.exception());
+        assertThatThrownBy(() -> get(upload)).hasCauseInstanceOf(S3Exception.class);
+
+        assertThat(s3.check("fix", "check-objects", "doubtful=restore")).contains("unclaimed_data");
+        s3.send("GET", "/bkt/key").expect(404, "the refused upload");
+    }
+
+    @Test
+    void anUploadWhoseClaimWasRevokedStillCommitsAndReturns() {
+        CompletableFuture<Void> verdict = new CompletableFuture<>();
+        var upload = pauseUpload(new Gateway(), "key", verdict);
+        s3.send("DELETE", "/bkt/key").expect(204, "a deletion");
+        assertThat(s3.check("fix", "check-objects")).doesNotContain("doubtful");
+        verdict.complete(null);
+        ObjectVersion version = get(upload);
+        loseIndex();
+
+        assertThat(s3.check("fix")).doesNotContain("doubtful");
+        assertThat(find("key")).isEqualTo(version);
     }
 
     @Test
@@ -609,10 +719,10 @@ class LostBucketIndexTest {
 
         assertThat(costs)
                 .isEqualTo(Map.of(
-                        "upload", "5 of 5",
-                        "overwrite", "6 of 7",
+                        "upload", "3 of 4",
+                        "overwrite", "3 of 6",
                         "deletion", "4 of 5",
-                        "new version", "6 of 8",
+                        "new version", "3 of 7",
                         "edit", "5 of 6",
                         "delete marker", "4 of 5"));
     }
@@ -921,6 +1031,7 @@ class LostBucketIndexTest {
         stored.remove("deleted");
         loseIndex();
         get(index.setOmap(shard, olderCopy));
+        simulation.runFor(Duration.ofMinutes(1));
         s3 = new Gateway();
 
         assertThat(s3.check("fix", "check-objects")).contains("missing_in_index", "deletion_undone");

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts the calls that a gateway makes to bucket indexes and blobs, and the longest chain of consecutive ones. */
 final class RoundTripCounter {
     private int calls;
+    private int dataWrites;
     private int longestChain;
 
     /** Returns the longest chain of the calls that have ended. */
@@ -27,12 +28,18 @@ final class RoundTripCounter {
         return calls;
     }
 
+    /** Returns the number of calls that write a piece or change its attributes. */
+    int dataWrites() {
+        return dataWrites;
+    }
+
     GatewayStore watch(GatewayStore store) {
         return watch(GatewayStore.class, store);
     }
 
     private <T> T watch(Class<T> type, T target) {
         InvocationHandler handler = (proxy, method, args) -> {
+            dataWrites += method.getName().matches("write|changeAttributes") ? 1 : 0;
             try {
                 return watchResult(method.invoke(target, args), args);
             } catch (InvocationTargetException e) {
