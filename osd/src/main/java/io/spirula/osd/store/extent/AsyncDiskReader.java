@@ -131,7 +131,6 @@ final class AsyncDiskReader {
     /** Invalidates what has been read ahead of an omap. Must be called when a change of that omap is submitted. */
     void omapChanges(long object) {
         listings.changes(object);
-        store.reads().omapChanges(object);
     }
 
     /**

@@ -112,11 +112,16 @@ public final class Onode {
     }
 
     /** Returns the lowest object number of a pool. Temporary objects count for the pool that they will be moved to. */
-    static long firstNumber(long pool) {
+    public static long firstNumber(long pool) {
         return (pool + 1 & POOL_MASK) << SERIAL_BITS;
     }
 
-    static long endNumber(long pool) {
+    /** Returns the pool for which an object number counts. */
+    public static long poolOf(long number) {
+        return (number >>> SERIAL_BITS) - 1;
+    }
+
+    public static long endNumber(long pool) {
         return firstNumber(pool) + (1L << SERIAL_BITS) - 1;
     }
 

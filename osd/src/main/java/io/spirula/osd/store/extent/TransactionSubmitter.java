@@ -256,6 +256,9 @@ final class TransactionSubmitter {
             resume();
         });
         listings.submitted(batch);
+        if (built.changesClientsOmap()) {
+            store.reads().omapsChange(batch);
+        }
         batch.clear(); // frees a large buffer before the committer makes its copies
         store.pending().add(built.changes(), number);
         for (long object : built.changes().omaps()) {

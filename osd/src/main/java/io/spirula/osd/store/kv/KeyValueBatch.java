@@ -277,15 +277,6 @@ public final class KeyValueBatch {
 
     /** Passes all records to {@code visitor}, in their order. */
     public void forEach(Visitor visitor) {
-        forEach(true, visitor);
-    }
-
-    /** Passes the deletions of keys and of ranges to {@code visitor}. The batch must be one for a database. */
-    public void forEachDeletion(Visitor visitor) {
-        forEach(false, visitor);
-    }
-
-    private void forEach(boolean withValues, Visitor visitor) {
         for (Reader in = new Reader(); in.at < size; ) {
             boolean isShared = (array[in.at] & SHARED) != 0;
             int tag = array[in.at++] & SHARED - 1;
@@ -296,9 +287,6 @@ public final class KeyValueBatch {
             ColumnFamily family = ColumnFamily.of(array[in.at++]);
             if (tag == JOIN) {
                 visitor.visitParts(family, in.slice(), in.slice(), in.value(isShared));
-            } else if (tag != DELETION && tag != RANGE_DELETION && !withValues) {
-                in.skip();
-                in.skip();
             } else {
                 visitor.visit(kindOf(tag), family, in.slice(), tag == DELETION ? Bytes.EMPTY : in.value(isShared));
             }

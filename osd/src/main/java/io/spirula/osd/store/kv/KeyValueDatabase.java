@@ -90,7 +90,8 @@ public interface KeyValueDatabase {
     void compact(ColumnFamily family, byte[] first, byte[] end);
 
     /**
-     * Compacts the column families in which deleted keys take much space. The store calls this about once a second.
+     * Compacts the column families and pools in which deleted keys take much space. The store calls this about once a
+     * second.
      *
      * @param isNearlyFull whether the store is nearly full, so that a little space is worth a compaction
      */

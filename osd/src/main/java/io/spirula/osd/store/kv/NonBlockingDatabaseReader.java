@@ -2,11 +2,9 @@ package io.spirula.osd.store.kv;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.InlineReadPolicy;
-import io.spirula.common.store.LruMap;
 import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.NonBlockingStoreAttempt;
 import io.spirula.osd.store.StoreException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -29,14 +27,13 @@ public final class NonBlockingDatabaseReader {
     /** The number of bytes that a worker thread prefetches into the block cache for a range scan. */
     private static final long READ_AHEAD = 256 << 10;
 
-    private static final int MAX_OMAP_VERSIONS = 4096;
+    /** The number of searches for one gap of an omap after which the reactor skips the tombstones itself. */
+    private static final int MAX_GAP_SEARCHES = 4;
 
     /** The key that marks an attempt for which a worker thread has searched gaps. */
     private static final Object GAPS_SEARCHED = new Object();
 
-    /** The versions of the omaps in which scans have last met a gap, by their numbers. */
-    private final Map<Long, Object> omapVersions = new LruMap<>(MAX_OMAP_VERSIONS);
-
+    private final OmapGaps omapGaps = new OmapGaps();
     private final KeyValueDatabase db;
     private final InlineReadPolicy direct;
     public final OmapPageLookup lookups = new OmapPageLookup(pages());
@@ -127,7 +124,7 @@ public final class NonBlockingDatabaseReader {
     public void eachRecord(byte[] first, byte[] last, Supplier<Object> version, BiPredicate<byte[], byte[]> visitor) {
         byte[][] shown = {null};
         try {
-            each(ColumnFamily.OBJECTS, first, last, READ_AHEAD, version, (key, value) -> {
+            each(ColumnFamily.OBJECTS, first, last, version, (key, value) -> {
                 shown[0] = key;
                 return visitor.test(key, value);
             });
@@ -145,7 +142,7 @@ public final class NonBlockingDatabaseReader {
      * order of keys.
      */
     public void each(ColumnFamily family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
-        each(family, first, last, READ_AHEAD, Object::new, visitor);
+        each(family, first, last, Object::new, visitor);
     }
 
     /**
@@ -158,7 +155,6 @@ public final class NonBlockingDatabaseReader {
             ColumnFamily family,
             byte[] first,
             byte[] last,
-            long readAhead,
             Supplier<Object> version,
             BiPredicate<byte[], byte[]> visitor) {
         NonBlockingStoreAttempt now = attempt;
@@ -174,17 +170,11 @@ public final class NonBlockingDatabaseReader {
             }
             Bytes end = now.hasRead(GAPS_SEARCHED) ? knownGapEnd(now, family, rest, version.get()) : null;
             if (end == null) {
-                requireLoaded(
-                        now,
-                        family,
-                        rest,
-                        () -> db.eachBeforeGap(family, rest, last, KeyGapSearch.skipping(readAhead)));
-                byte[] gap = db.eachBeforeGap(family, rest, last, visitor);
+                byte[] gap = loadAndVisitBeforeGap(now, family, rest, last, READ_AHEAD, visitor);
                 if (gap == null) {
                     return;
                 }
-                end = gapEnd(
-                        now, new KeyGapSearch(family, Bytes.wrap(gap), Bytes.wrap(last)), version.get(), readAhead);
+                end = gapEnd(now, new KeyGapSearch(family, Bytes.wrap(gap), Bytes.wrap(last)), version.get());
                 if (end == null) {
                     db.each(family, gap, last, visitor);
                     return;
@@ -200,28 +190,69 @@ public final class NonBlockingDatabaseReader {
     }
 
     /** Returns the end of a gap, which a worker thread finds. Returns null if the range has changed meanwhile. */
-    private @Nullable Bytes gapEnd(NonBlockingStoreAttempt now, KeyGapSearch search, Object version, long readAhead) {
+    private @Nullable Bytes gapEnd(NonBlockingStoreAttempt now, KeyGapSearch search, Object version) {
         byte[] start = search.first().toArray();
         if (knownGapEnd(now, search.family(), start, version) == null
-                && now.fromDisk(search, () -> search.run(db, version, readAhead)) instanceof Map<?, ?> ends) {
+                && now.fromDisk(search, () -> search.run(db, version, READ_AHEAD)) instanceof Map<?, ?> ends) {
             now.take(search);
             now.with(new HashMap<>(ends)).with(Collections.singletonMap(GAPS_SEARCHED, null));
         }
         return knownGapEnd(now, search.family(), start, version);
     }
 
-    /** Returns a value that changes with the omap to which a database key belongs. */
-    private Object omapVersion(byte[] key) {
-        long number = ByteBuffer.wrap(key).getLong();
-        Object version = omapVersions.computeIfAbsent(number, _ -> new Object());
-        return version;
+    /** Scans a range of a client's omap, of which the database has all changes, and seeks past its gaps. */
+    private void eachOfOmap(byte[] first, byte[] last, long readAhead, BiPredicate<byte[], byte[]> visitor) {
+        EmptyKeyRanges gaps = omapGaps.known();
+        boolean[] goesOn = {true};
+        Bytes end = Bytes.wrap(last);
+        for (Bytes from = gaps.skip(Bytes.wrap(first)); goesOn[0] && from.compareTo(end) < 0; ) {
+            Bytes to = gaps.nextStart(from, end);
+            eachBetweenGaps(from.toArray(), to.toArray(), readAhead, (key, value) -> {
+                goesOn[0] = visitor.test(key, value);
+                return goesOn[0];
+            });
+            from = gaps.skip(to);
+        }
     }
 
-    /** Invalidates the known gaps of the omap whose keys begin with {@code number}. Must be called when it changes. */
-    public void omapChanges(long number) {
-        if (!omapVersions.isEmpty()) {
-            omapVersions.remove(number);
+    /** Scans a range of an omap that has no known gap. An attempt that meets one is repeated after a search. */
+    private void eachBetweenGaps(byte[] first, byte[] last, long readAhead, BiPredicate<byte[], byte[]> visitor) {
+        ColumnFamily family = ColumnFamily.OMAP;
+        NonBlockingStoreAttempt now = attempt;
+        if (now == null) {
+            db.each(family, first, last, visitor);
+            return;
         }
+        byte[] rest = db.eachInMemory(family, first, last, visitor);
+        byte[] gap = rest == null ? null : loadAndVisitBeforeGap(now, family, rest, last, readAhead, visitor);
+        if (gap == null) {
+            return;
+        }
+        KeyGapSearch search = new KeyGapSearch(family, Bytes.wrap(gap), Bytes.wrap(last));
+        for (int round = 0; round < MAX_GAP_SEARCHES; round++) {
+            Object key = new KeyGapSearch.GapStart(family, search.first(), round);
+            if (!now.hasRead(key)) {
+                throw new CacheMissException(key, omapGaps.begin(search, db, readAhead));
+            }
+        }
+        db.each(family, gap, last, visitor);
+    }
+
+    private byte @Nullable [] loadAndVisitBeforeGap(
+            NonBlockingStoreAttempt now,
+            ColumnFamily family,
+            byte[] first,
+            byte[] last,
+            long readAhead,
+            BiPredicate<byte[], byte[]> visitor) {
+        requireLoaded(
+                now, family, first, () -> db.eachBeforeGap(family, first, last, KeyGapSearch.skipping(readAhead)));
+        return db.eachBeforeGap(family, first, last, visitor);
+    }
+
+    /** Updates the known gaps of omaps. Must be called with each submitted batch that changes a client's omap. */
+    public void omapsChange(KeyValueBatch batch) {
+        omapGaps.submitted(batch);
     }
 
     /**
@@ -244,12 +275,14 @@ public final class NonBlockingDatabaseReader {
 
     /** Returns a range scanner with read-ahead over a column family that stores omaps. */
     public PackedOmapDescriptor.OmapRangeScanner omaps(ColumnFamily family) {
-        return (first, end, visitor) -> each(family, first, end, READ_AHEAD, () -> omapVersion(first), visitor);
+        return family == ColumnFamily.OMAP
+                ? (first, end, visitor) -> eachOfOmap(first, end, READ_AHEAD, visitor)
+                : (first, end, visitor) -> each(family, first, end, visitor);
     }
 
     /** Returns a range scanner without read-ahead, for the look-up of single omap pages. */
     public PackedOmapDescriptor.OmapRangeScanner pages() {
-        return (first, end, visitor) -> each(ColumnFamily.OMAP, first, end, 1, () -> omapVersion(first), visitor);
+        return (first, end, visitor) -> eachOfOmap(first, end, 1, visitor);
     }
 
     /**

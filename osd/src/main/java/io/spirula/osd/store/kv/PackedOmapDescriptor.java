@@ -67,6 +67,15 @@ public record PackedOmapDescriptor(long number, int count, Bytes last) {
         return key(number, Bytes.EMPTY);
     }
 
+    /** Returns the number with which a database key begins. Missing bytes count as zeros. */
+    public static long numberOf(Bytes key) {
+        long number = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            number = number << Byte.SIZE | (i < key.size() ? key.get(i) & 0xff : 0);
+        }
+        return number;
+    }
+
     private static Bytes name(byte[] key) {
         return Bytes.wrap(key, Long.BYTES, key.length - Long.BYTES);
     }

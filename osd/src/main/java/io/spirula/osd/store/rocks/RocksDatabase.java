@@ -76,7 +76,8 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     private final List<ColumnFamilyHandle> families = new ArrayList<>();
     private final CompactionErrorListener backgroundErrors;
     private final SstFileManager space;
-    private final RocksGarbageEstimator garbage = new RocksGarbageEstimator(this);
+    private final PoolOmapCompactor pools = new PoolOmapCompactor(this);
+    private final RocksGarbageEstimator garbage = new RocksGarbageEstimator(this, pools);
     private final ReadOptions point;
     private final ReadOptions cached;
     private final ReadOptions flushed;
@@ -402,6 +403,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
                 throw e;
             }
         }
+        pools.check();
     }
 
     @Override
@@ -409,7 +411,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
         db.cancelAllBackgroundWork(true);
     }
 
-    private long property(ColumnFamily family, String name) {
+    long property(ColumnFamily family, String name) {
         try {
             return db.getLongProperty(handle(family), name);
         } catch (RocksDBException e) {

@@ -29,6 +29,7 @@ final class RocksGarbageEstimator {
     private record Range(Bytes first, Bytes end) {}
 
     private final RocksDatabase db;
+    private final PoolOmapCompactor pools;
     private final List<Range> ranges = new ArrayList<>();
     private long rangeCount;
     private long deletions;
@@ -42,18 +43,25 @@ final class RocksGarbageEstimator {
     /** Whether the files may have ranges that were deleted before the database was opened. */
     private boolean hasOldRanges = true;
 
-    RocksGarbageEstimator(RocksDatabase db) {
+    RocksGarbageEstimator(RocksDatabase db, PoolOmapCompactor pools) {
+        this.pools = pools;
         this.db = db;
     }
 
     /** Notes the deletions of a batch. */
     synchronized void note(KeyValueBatch batch) {
-        batch.forEachDeletion((kind, family, key, end) -> {
+        batch.forEach((kind, family, key, value) -> {
+            if (family == ColumnFamily.OMAP && kind != KeyValueBatch.BatchRecordType.DELETE_RANGE) {
+                pools.note(kind, key, value);
+            }
+            if (kind == KeyValueBatch.BatchRecordType.PUT) {
+                return;
+            }
             deletions += family == ColumnFamily.PGLOG || family == ColumnFamily.SPACE ? 0 : 1;
             if (kind == KeyValueBatch.BatchRecordType.DELETE_RANGE
                     && family == ColumnFamily.OMAP
                     && rangeCount++ < MAX_RANGES) {
-                ranges.add(new Range(Bytes.wrap(key.toArray()), Bytes.wrap(end.toArray())));
+                ranges.add(new Range(Bytes.wrap(key.toArray()), Bytes.wrap(value.toArray())));
             }
         });
     }
@@ -72,7 +80,9 @@ final class RocksGarbageEstimator {
             rangeCount = 0;
         }
         for (Range range : some) {
-            rangeBytes += db.bytes(ColumnFamily.OMAP, range.first.toArray(), range.end.toArray()) * count / some.size();
+            long bytes = db.bytes(ColumnFamily.OMAP, range.first.toArray(), range.end.toArray()) * count / some.size();
+            rangeBytes += bytes;
+            pools.noteRange(range.first, bytes);
         }
         quietChecks = hasNew ? 0 : quietChecks + 1;
         boolean isDue = isNearlyFull ? hasNew || !wasTight : quietChecks == QUIET_CHECKS;

@@ -156,11 +156,12 @@ final class RocksOptionsFactory {
         } else if (family == ColumnFamily.OMAP) {
             // Each scan of an omap that is used as a queue steps over the deleted keys, until a compaction drops them.
             // So a slow scan flushes the memtable, and a file with many deletions is compacted at once. Ceph has the
-            // latter, with the same numbers: rocksdb_cf_compact_on_deletion.
+            // latter (rocksdb_cf_compact_on_deletion), with a window of 32768. But two of three keys that small S3
+            // objects leave are deletions, so that each new file would be compacted down through all levels.
             settings.setProperty("memtable_op_scan_flush_trigger", "65536");
             settings.setProperty(
                     "table_properties_collectors",
-                    "{{id=CompactOnDeletionCollector;window_size=32768;deletion_trigger=16384}}");
+                    "{{id=CompactOnDeletionCollector;window_size=18432;deletion_trigger=16384}}");
         } else {
             return new ColumnFamilyOptions();
         }

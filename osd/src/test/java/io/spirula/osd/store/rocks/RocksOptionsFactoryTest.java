@@ -8,6 +8,7 @@ import io.spirula.it.support.Tier;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueBatch;
+import io.spirula.osd.store.kv.PackedOmapDescriptor;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,27 @@ class RocksOptionsFactoryTest {
             db.write(ends);
 
             new TestReactor().tickUntil(() -> db.eachBeforeGap(ColumnFamily.OMAP, first, last, (_, _) -> true) == null);
+        }
+    }
+
+    @Test
+    void deletionsBetweenNewKeysDoNotCauseTheCompactionOfTheirFile(@TempDir Path directory) {
+        RocksExtentStoreFactory.create(directory);
+        try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {
+            for (int round = 0; round < 2; round++) {
+                db.compact();
+                KeyValueBatch batch = new KeyValueBatch(4 << 20);
+                for (int i = 0; i < 20_000; i++) {
+                    batch.delete(ColumnFamily.OMAP, PackedOmapDescriptor.key(i % 20, Bytes.of("b" + i)));
+                    batch.put(ColumnFamily.OMAP, PackedOmapDescriptor.key(i % 20, Bytes.of("c" + i)), Bytes.EMPTY);
+                    batch.delete(ColumnFamily.OMAP, PackedOmapDescriptor.key(i % 20, Bytes.of("n" + i)));
+                }
+                db.write(batch);
+                db.flush(true);
+            }
+
+            assertThat(db.property(ColumnFamily.OMAP, "rocksdb.compaction-pending"))
+                    .isZero();
         }
     }
 
