@@ -1,5 +1,6 @@
 package io.spirula.osd.backend;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgShard;
@@ -11,6 +12,7 @@ import io.spirula.osd.pgcore.PgStorage;
 import io.spirula.osd.pglog.CleanRegionsCalculator;
 import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +20,42 @@ import java.util.List;
 /** The backend of replicated PGs: every OSD of the PG stores a full replica of each object. Ceph: ReplicatedBackend. */
 record ReplicatedBackend(PgMembership pg, PgStorage storage, InFlightWriteQueue queue, ReplicaWriteApplier applied)
         implements PgBackend {
+    private static final int SEARCH_BYTES = 1 << 20;
 
     @Override
     public void read(
             ObjectId object, ObjectInfo.VersionAndSize info, long offset, long length, ObjectStore.ReadCallback done) {
-        storage.store().read(storage.collection(), object, offset, length, done);
+        if (pg.members().isMissing(object)) {
+            readIfBlockIsBad(object, 0, new ObjectStore.Extent(offset, length), done);
+        } else {
+            storage.store().read(storage.collection(), object, offset, length, done);
+        }
+    }
+
+    /**
+     * Reads a range of a replica that is known to be bad, if it has an unreadable block from {@code searched} on.
+     * Otherwise its fault is one that checksums do not show, and any of its bytes may be wrong.
+     */
+    private void readIfBlockIsBad(
+            ObjectId object, long searched, ObjectStore.Extent range, ObjectStore.ReadCallback done) {
+        Runnable read = () -> storage.store().read(storage.collection(), object, range.offset(), range.length(), done);
+        storage.store().read(storage.collection(), object, searched, SEARCH_BYTES, new ObjectStore.ReadCallback() {
+            @Override
+            public void done(Bytes data) {
+                if (!pg.members().isMissing(object)) {
+                    read.run();
+                } else if (data.size() == SEARCH_BYTES) {
+                    readIfBlockIsBad(object, searched + SEARCH_BYTES, range, done);
+                } else {
+                    done.failed(StoreException.damaged("no replica of " + object + " has the right data"));
+                }
+            }
+
+            @Override
+            public void failed(StoreException why) {
+                read.run();
+            }
+        });
     }
 
     @Override

@@ -377,9 +377,18 @@ public final class ShardReader {
                     return;
                 }
             }
-            if (!attempt(available, available.keySet()) && !readInHalves()) {
+            if (!attempt(available, available.keySet()) && !attemptWithBadBlocks(available) && !readInHalves()) {
                 fail("only the shards " + available.keySet() + " of " + target.object + " can be read");
             }
+        }
+
+        /** Starts a client's read that also uses the shards which recovery has given up. Returns false if it cannot. */
+        private boolean attemptWithBadBlocks(SortedMap<Integer, PgShard> intact) {
+            SortedMap<Integer, PgShard> all = new TreeMap<>(intact);
+            pg.members().unfound().withBadBlocks(target.object).stream()
+                    .filter(member -> !bad.contains(member))
+                    .forEach(member -> all.putIfAbsent(member.shard(), member));
+            return purpose == ReadPurpose.CLIENT && attempt(all, all.keySet());
         }
 
         /**

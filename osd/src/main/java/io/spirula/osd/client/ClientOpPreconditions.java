@@ -1,5 +1,6 @@
 package io.spirula.osd.client;
 
+import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.client.ClientOpDriver.Outcome;
@@ -83,8 +84,19 @@ final class ClientOpPreconditions {
         return Outcome.CONTINUE;
     }
 
+    /**
+     * Returns whether a request reads only data of an object that cannot be recovered, and so may get the ranges that
+     * are intact. Attributes are not served: their owner may rely on being able to change what others can read.
+     */
+    boolean readsRemains(ClientOpDriver attempt) {
+        return parts.recovery().isBadEverywhere(attempt.object)
+                && !attempt.op.traits().writeOrdered()
+                && attempt.op.message().object().snap() == ObjectId.HEAD
+                && attempt.op.message().ops().stream().allMatch(one -> one.op() == OsdOpCode.READ);
+    }
+
     private Outcome isRecovered(ClientOpDriver attempt) {
-        boolean waits = attempt.needsObject() && waitsForRecovery(attempt.op, attempt.object);
+        boolean waits = attempt.needsObject() && !readsRemains(attempt) && waitsForRecovery(attempt.op, attempt.object);
         if (waits && attempt.hasLock()) {
             LOG.debug("a request for {} acquired the object lock and waits for recovery", attempt.object);
         }

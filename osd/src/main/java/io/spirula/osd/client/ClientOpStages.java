@@ -5,6 +5,7 @@ import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
+import io.spirula.common.pg.PgMissing;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.backend.PgBackend;
@@ -71,6 +72,15 @@ final class ClientOpStages {
     private Outcome requireIntactObject(ClientOpDriver attempt) {
         ObjectContext context = attempt.context();
         attempt.op.reached(ClientOp.Stage.STARTED, "started");
+        if (preconditions.readsRemains(attempt)) {
+            PgMissing.Item missing = pg.members().missingAnywhere(attempt.object);
+            boolean isCurrent = missing != null
+                    && !context.isDamaged()
+                    && !context.isDisputed()
+                    && context.exists()
+                    && context.summary().version().equals(missing.need());
+            return isCurrent ? Outcome.CONTINUE : refuse(attempt, Errno.EIO);
+        }
         if (context.isDamaged() || context.isDisputed()) {
             return context.isDamaged() && waitsForRepair(attempt, attempt.object)
                     ? Outcome.END
@@ -170,6 +180,9 @@ final class ClientOpStages {
                     : refuse(attempt, attempt.errno);
         }
         ObjectId damaged = attempt.execution().damagedObject();
+        if (damaged != null && preconditions.readsRemains(attempt)) {
+            return refuse(attempt, Errno.EIO);
+        }
         if (damaged == null) {
             parts.scrubs().repair().isGood(attempt.object);
         }

@@ -39,6 +39,9 @@ public final class UnfoundObjectSearch {
     /** The members whose shard of each object is missing only because it has damaged blocks. */
     private final TreeMap<ObjectId, Set<PgShard>> partlyIntact = new TreeMap<>();
 
+    /** Like {@link #partlyIntact}, but also has the shards that do not suffice to restore their object. */
+    private final TreeMap<ObjectId, Set<PgShard>> withBadBlocks = new TreeMap<>();
+
     UnfoundObjectSearch(PgPeeringData core) {
         this.core = core;
     }
@@ -48,6 +51,7 @@ public final class UnfoundObjectSearch {
         asked.clear();
         triedInVain.clear();
         partlyIntact.clear();
+        withBadBlocks.clear();
     }
 
     /** Begins or continues the search, because members miss objects. */
@@ -204,13 +208,23 @@ public final class UnfoundObjectSearch {
     public void markPartlyIntact(PgShard member, ObjectId object) {
         if (core.participants.contains(member) && core.missingAt(member).contains(object)) {
             partlyIntact.computeIfAbsent(object, _ -> new TreeSet<>()).add(member);
+            withBadBlocks.computeIfAbsent(object, _ -> new TreeSet<>()).add(member);
         }
+    }
+
+    /** Returns the members whose missing shard of an object can still serve reads of its intact stripes. */
+    public List<PgShard> withBadBlocks(ObjectId object) {
+        return withBadBlocks.getOrDefault(object, Set.of()).stream()
+                .filter(member -> core.map.isUp(member.osd()))
+                .toList();
     }
 
     /** Stops using a member's partly intact shard, because it has been replaced or has another fault. */
     void forgetPartlyIntact(PgShard member, ObjectId object) {
-        partlyIntact.computeIfPresent(
-                object, (_, members) -> members.remove(member) && members.isEmpty() ? null : members);
+        for (Map<ObjectId, Set<PgShard>> shards : List.of(partlyIntact, withBadBlocks)) {
+            shards.computeIfPresent(
+                    object, (_, members) -> members.remove(member) && members.isEmpty() ? null : members);
+        }
     }
 
     /** Stops using an object's partly intact shards, because they do not suffice to restore it. */
