@@ -13,7 +13,7 @@ final class EmptyKeyRanges {
 
     /** The number of further keys that may split a range or its parts. Each part costs a scan one seek. */
     private static final class SplitBudget {
-        private int left = 256;
+        private long left;
     }
 
     private record Range(Bytes first, Bytes end, SplitBudget splits) {
@@ -30,20 +30,29 @@ final class EmptyKeyRanges {
         this.maxBytes = maxBytes;
     }
 
-    /** Adds the keys from {@code first} up to {@code end}, and joins the ranges that they touch. */
-    void add(Bytes first, Bytes end) {
+    /**
+     * Adds the keys from {@code first} up to {@code end}, and joins the ranges that they touch.
+     *
+     * @param splits the number of keys that may split the range. Each further one drops the part that it is in
+     */
+    void add(Bytes first, Bytes end, long splits) {
         Range lower = floor(first);
         Bytes from = lower != null && lower.end.compareTo(first) >= 0 ? lower.first : copy(first);
         Bytes to = copy(skip(end));
-        List.copyOf(ranges.subMap(from, to).values()).forEach(this::drop);
-        put(new Range(from, to, new SplitBudget()));
+        SplitBudget budget = new SplitBudget();
+        budget.left = splits;
+        for (Range joined : List.copyOf(ranges.subMap(from, to).values())) {
+            budget.left = Math.max(budget.left, joined.splits.left);
+            drop(joined);
+        }
+        put(new Range(from, to, budget));
     }
 
     /** Adds the keys from {@code first} up to {@code end} that are also in another set. */
-    void addIntersection(Bytes first, Bytes end, EmptyKeyRanges other) {
+    void addIntersection(Bytes first, Bytes end, EmptyKeyRanges other, long splits) {
         Bytes from = other.skip(first).equals(first) ? other.nextStart(first, end) : first;
         for (; from.compareTo(end) < 0; from = other.nextStart(from, end)) {
-            add(from, min(other.skip(from), end));
+            add(from, min(other.skip(from), end), splits);
         }
     }
 

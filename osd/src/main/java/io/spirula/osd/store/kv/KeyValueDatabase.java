@@ -83,6 +83,11 @@ public interface KeyValueDatabase {
     /** Returns the approximate size of a range of keys in bytes, including deleted keys that still take space. */
     long bytes(ColumnFamily family, byte[] first, byte[] end);
 
+    /** Estimates, without disk I/O, the keys of a range in the memtables. A database without memtables returns 0. */
+    default long unflushedKeys(ColumnFamily family, byte[] first, byte[] end) {
+        return 0;
+    }
+
     /** Rewrites all files, which drops deleted keys. May take minutes, in which other threads can read and write. */
     void compact();
 

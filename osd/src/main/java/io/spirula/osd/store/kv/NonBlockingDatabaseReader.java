@@ -170,7 +170,8 @@ public final class NonBlockingDatabaseReader {
             }
             Bytes end = now.hasRead(GAPS_SEARCHED) ? knownGapEnd(now, family, rest, version.get()) : null;
             if (end == null) {
-                byte[] gap = loadAndVisitBeforeGap(now, family, rest, last, READ_AHEAD, visitor);
+                requireReadAhead(now, family, rest, last, READ_AHEAD);
+                byte[] gap = db.eachBeforeGap(family, rest, last, visitor);
                 if (gap == null) {
                     return;
                 }
@@ -207,7 +208,7 @@ public final class NonBlockingDatabaseReader {
         Bytes end = Bytes.wrap(last);
         for (Bytes from = gaps.skip(Bytes.wrap(first)); goesOn[0] && from.compareTo(end) < 0; ) {
             Bytes to = gaps.nextStart(from, end);
-            eachBetweenGaps(from.toArray(), to.toArray(), readAhead, (key, value) -> {
+            eachBetweenGaps(from.toArray(), to.toArray(), last, readAhead, (key, value) -> {
                 goesOn[0] = visitor.test(key, value);
                 return goesOn[0];
             });
@@ -216,7 +217,8 @@ public final class NonBlockingDatabaseReader {
     }
 
     /** Scans a range of an omap that has no known gap. An attempt that meets one is repeated after a search. */
-    private void eachBetweenGaps(byte[] first, byte[] last, long readAhead, BiPredicate<byte[], byte[]> visitor) {
+    private void eachBetweenGaps(
+            byte[] first, byte[] last, byte[] readAheadEnd, long readAhead, BiPredicate<byte[], byte[]> visitor) {
         ColumnFamily family = ColumnFamily.OMAP;
         NonBlockingStoreAttempt now = attempt;
         if (now == null) {
@@ -224,7 +226,11 @@ public final class NonBlockingDatabaseReader {
             return;
         }
         byte[] rest = db.eachInMemory(family, first, last, visitor);
-        byte[] gap = rest == null ? null : loadAndVisitBeforeGap(now, family, rest, last, readAhead, visitor);
+        if (rest == null) {
+            return;
+        }
+        requireReadAhead(now, family, rest, readAheadEnd, readAhead);
+        byte[] gap = db.eachBeforeGap(family, rest, last, visitor);
         if (gap == null) {
             return;
         }
@@ -238,21 +244,14 @@ public final class NonBlockingDatabaseReader {
         db.each(family, gap, last, visitor);
     }
 
-    private byte @Nullable [] loadAndVisitBeforeGap(
-            NonBlockingStoreAttempt now,
-            ColumnFamily family,
-            byte[] first,
-            byte[] last,
-            long readAhead,
-            BiPredicate<byte[], byte[]> visitor) {
-        requireLoaded(
-                now, family, first, () -> db.eachBeforeGap(family, first, last, KeyGapSearch.skipping(readAhead)));
-        return db.eachBeforeGap(family, first, last, visitor);
+    private void requireReadAhead(
+            NonBlockingStoreAttempt now, ColumnFamily family, byte[] first, byte[] last, long bytes) {
+        requireLoaded(now, family, first, () -> db.eachBeforeGap(family, first, last, KeyGapSearch.skipping(bytes)));
     }
 
     /** Updates the known gaps of omaps. Must be called with each submitted batch that changes a client's omap. */
     public void omapsChange(KeyValueBatch batch) {
-        omapGaps.submitted(batch);
+        omapGaps.submitted(batch, db);
     }
 
     /**

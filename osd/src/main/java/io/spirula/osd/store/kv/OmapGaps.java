@@ -17,6 +17,11 @@ final class OmapGaps {
     private static final long MAX_BYTES = 4 << 20;
     private static final long MAX_SEARCH_BYTES = 64 << 10;
     private static final int MAX_SEARCHES = 128;
+    private static final int SPLITS_OF_FOUND_GAP = 16;
+    private static final int SPLITS_DURING_SEARCH = 256;
+
+    /** The number of removed keys in the memtables that justify one more part of their range. */
+    private static final int KEYS_PER_SPLIT = 512;
 
     private static final class RunningSearch {
         /** The searched range without the keys that were written since the search began, which it may not see. */
@@ -34,7 +39,8 @@ final class OmapGaps {
             RunningSearch search = all.next();
             Map<KeyGapSearch.GapStart, Bytes> found = search.found;
             if (found != null) {
-                found.forEach((start, end) -> known.addIntersection(start.key(), end, search.unwritten));
+                found.forEach(
+                        (start, end) -> known.addIntersection(start.key(), end, search.unwritten, SPLITS_OF_FOUND_GAP));
                 all.remove();
             }
         }
@@ -44,7 +50,7 @@ final class OmapGaps {
     /** Returns a search as a task for a worker thread. The database must have all submitted changes of its range. */
     Supplier<@Nullable Object> begin(KeyGapSearch search, KeyValueDatabase db, long readAheadBytes) {
         RunningSearch running = new RunningSearch();
-        running.unwritten.add(search.first(), search.end());
+        running.unwritten.add(search.first(), search.end(), SPLITS_DURING_SEARCH);
         if (searches.size() == MAX_SEARCHES) {
             searches.remove();
         }
@@ -55,7 +61,7 @@ final class OmapGaps {
         };
     }
 
-    void submitted(KeyValueBatch batch) {
+    void submitted(KeyValueBatch batch, KeyValueDatabase db) {
         EmptyKeyRanges gaps = known();
         batch.forEach(new KeyValueBatch.Visitor() {
             @Override
@@ -64,7 +70,7 @@ final class OmapGaps {
                     return;
                 }
                 if (kind == KeyValueBatch.BatchRecordType.DELETE_RANGE) {
-                    gaps.add(key, value);
+                    gaps.add(key, value, 1 + db.unflushedKeys(family, key.toArray(), value.toArray()) / KEYS_PER_SPLIT);
                 } else {
                     removeWritten(gaps, kind, key, value);
                     searches.forEach(search -> removeWritten(search.unwritten, kind, key, value));

@@ -419,6 +419,14 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
         }
     }
 
+    @Override
+    public long unflushedKeys(ColumnFamily family, byte[] first, byte[] end) {
+        try (Slice from = new Slice(first);
+                Slice to = new Slice(end)) {
+            return db.getApproximateMemTableStats(handle(family), new Range(from, to)).count;
+        }
+    }
+
     long deletionsInMemory(ColumnFamily family) {
         return property(family, "rocksdb.num-deletes-active-mem-table");
     }

@@ -24,7 +24,7 @@ class OmapGapsTest {
         KeyValueBatch batch = new KeyValueBatch(1 << 10);
         batch.putAll(ColumnFamily.OMAP, 7, OmapPairs.of(new TreeMap<>(Map.of(Bytes.of("m"), Bytes.EMPTY))));
 
-        gaps.submitted(batch);
+        gaps.submitted(batch, empty);
         assertThat(search.get()).isNull();
 
         assertThat(Stream.of("a", "m", "n").map(name -> gaps.known().skip(key(name))))
