@@ -423,15 +423,18 @@ public final class GatewayStorageLayer {
     }
 
     private Table withUpkeep(String bucketId, Table index) {
-        return backtraces.isEmpty()
-                ? index
-                : new PackNotingTable(
-                        new BacktraceKeepingTable(new ClaimRevokingTable(index, backtraces.get().driver()), backtraces.get(), background()),
-                        store,
-                        BucketIndexEntry.SMALL_VERSIONS,
-                        clock,
-                        names.random(),
-                        version -> packIntake().add(bucketId, version));
+        if (backtraces.isEmpty()) {
+            return index;
+        }
+        Table noting = new PackNotingTable(
+                index,
+                store,
+                BucketIndexEntry.SMALL_VERSIONS,
+                clock,
+                names.random(),
+                version -> packIntake().add(bucketId, version));
+        return new BacktraceKeepingTable(
+                new ClaimRevokingTable(noting, backtraces.get().driver()), backtraces.get(), background());
     }
 
     /** Registers the receiver of the new small versions of all reactors. */

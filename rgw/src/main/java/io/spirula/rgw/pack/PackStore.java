@@ -76,7 +76,9 @@ public record PackStore(GatewayStore store) {
     /** Returns the state of a pack, if the pack exists. */
     public CompletableFuture<Optional<PackState>> state(BlobAddress pack) {
         return driver().attributes(pack.place(), pack.id())
-                .thenApply(found -> found.isEmpty() ? Optional.empty() : Optional.of(new PackState(pack, found)));
+                .thenApply(found -> found.containsKey(PackState.HEADER)
+                        ? Optional.of(new PackState(pack, found))
+                        : Optional.empty());
     }
 
     /**

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.gateway.ObjectVersion;
@@ -73,11 +74,16 @@ final class MoveCompletion {
                         i -> adopt(entries.get(i), indexed.get(i), 1))
                 .thenCompose(unused -> vacated.isEmpty() ? completedFuture(true) : packs.markAdopted(pack, adopted))
                 .thenCompose(unused -> AsyncLoop.each(
-                        vacated.entrySet(),
-                        PARALLEL_MARKS,
-                        origin -> packs.markDead(origin.getKey(), origin.getValue(), name)))
+                        vacated.entrySet(), PARALLEL_MARKS, origin -> vacate(origin.getKey(), origin.getValue(), name)))
                 .thenCompose(unused -> packs.markComplete(pack, dead, name))
                 .thenCompose(unused -> queueNextTask());
+    }
+
+    /** A pack that the OSDs cannot access must not keep its versions from leaving. A rebuild skips it. */
+    private CompletableFuture<Boolean> vacate(BlobAddress origin, BitSet slots, String name) {
+        return bucket.packs()
+                .markDead(origin, slots, name)
+                .exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(false)));
     }
 
     /** Ends only when the version has left its origin, so that no late commit can point it to the slot. */

@@ -54,6 +54,13 @@ public record PackMaintenance(GatewayStorageLayer gateway, PackSettings settings
                 .thenAccept(dequeued -> {});
     }
 
+    /**
+     * Moves the readable versions of a bucket out of packs that are too damaged for a compaction. Returns their number.
+     */
+    public CompletableFuture<Long> rescue(Bucket bucket) {
+        return new PackRescue(new BucketPacks(gateway, bucket.id(), settings)).run();
+    }
+
     private CompletableFuture<Void> eachBucket(Function<BucketPacks, CompletableFuture<Void>> work) {
         return gateway.store().format().includes(StoreFormat.V0_2)
                 ? gateway.buckets().each(bucket -> work.apply(new BucketPacks(gateway, bucket.id(), settings)))

@@ -38,7 +38,7 @@ record PackMover(BucketPacks bucket) {
      * A version with its body, ready to move.
      *
      * @param markers the delete markers that directly follow it, newest first; null if they are not known
-     * @param generation that of the pack that has the version; 0 for the index
+     * @param generation that of the pack that has the version; 0 for the index, or if it is not known
      */
     record Load(
             IndexedVersion indexed, Bytes body, @Nullable List<Bytes> markers, long generation) {}

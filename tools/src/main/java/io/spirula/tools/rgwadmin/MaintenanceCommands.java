@@ -124,9 +124,11 @@ final class MaintenanceCommands {
         LongAdder damaged = new LongAdder();
         Function<Bucket, CompletableFuture<Void>> scrub =
                 bucket -> ObjectDataScrub.now(session.gateway(), bucket, line -> {
-                    damaged.increment();
-                    session.out().println(line.replaceAll("\\p{Cntrl}", "?"));
-                });
+                            damaged.increment();
+                            session.out().println(line.replaceAll("\\p{Cntrl}", "?"));
+                        })
+                        .thenCompose(unused ->
+                                session.parameters().isOn("fix") ? rescue(session, bucket) : CompletableFuture.allOf());
         AdminInvocation.await(
                 session.has("bucket")
                         ? scrub.apply(session.bucket())
@@ -134,6 +136,16 @@ final class MaintenanceCommands {
         if (damaged.sum() > 0) {
             throw new AdminCommandFailed(Errno.EIO, "ERROR: versions whose data cannot be read: " + damaged.sum());
         }
+    }
+
+    private static CompletableFuture<Void> rescue(AdminInvocation session, Bucket bucket) {
+        return new PackMaintenance(session.gateway()).rescue(bucket).thenAccept(moved -> {
+            if (moved > 0) {
+                session.out()
+                        .println("bucket " + bucket.qualifiedName() + ": moved " + moved
+                                + " intact versions out of damaged packs");
+            }
+        });
     }
 
     private static LifecycleWorker lifecycle(AdminInvocation session) {

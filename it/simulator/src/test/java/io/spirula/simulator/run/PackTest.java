@@ -548,4 +548,21 @@ class PackTest {
         assertThat(names(GatewayPools.DATA)).isEmpty();
         assertThat(names(GatewayPools.INDEX)).isEmpty();
     }
+
+    @Test
+    void intactObjectsAreRescuedFromAPackWithoutADirectory() {
+        putAndPack(20);
+        get(pool(GatewayPools.DATA)
+                .operate(
+                        names(GatewayPools.DATA).getFirst(),
+                        new WriteOperation()
+                                .write(0, data(10))
+                                .truncate(slot("key29").offset())));
+
+        assertThat(get(s3.packs.rescue(bucket()))).isEqualTo(19);
+
+        delete("key29");
+        loseAndRebuildIndex();
+        assertExactlyTheStoredObjects();
+    }
 }
