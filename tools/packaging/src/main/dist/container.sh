@@ -29,7 +29,7 @@ case ${1:-} in
     exec "$home/bin/ceph-$kind" -i "$id" -f "$@"
     ;;
   '') exec "$home/bin/spirula" server /var/lib/ceph/server ;;
-  server | token | replace-disk | recover) exec "$home/bin/spirula" "$@" ;;
+  server | token | replace-disk | change-layout | recover) exec "$home/bin/spirula" "$@" ;;
   *)
     command=$1
     shift

@@ -10,6 +10,7 @@ import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.FaultTolerance;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.plan.Layout;
+import io.spirula.host.plan.LayoutPlan;
 import io.spirula.host.plan.PoolPlan;
 import io.spirula.rgw.daemon.RgwMain;
 import io.spirula.rgw.gateway.User;
@@ -75,6 +76,7 @@ final class ServerReport {
                         sharedDevices(state, machine.host()),
                         fullDisks(state),
                         PoolPlan.unplaceable(state).stream(),
+                        LayoutPlan.unfinished(state).stream(),
                         link.missing(state).stream()
                                 .map(disk -> "osd." + disk.osd() + " is missing; it was in " + disk.path()),
                         agents.stream().flatMap(agent -> agent.warning().stream()))
@@ -101,7 +103,9 @@ final class ServerReport {
             computedFor = version;
             FaultTolerance disks = FaultTolerance.ofDisks(state);
             tolerance = new ArrayList<>(List.of(
-                    "usable       " + NumberFormats.bytes(FaultTolerance.usableBytes(state, GatewayPools.DATA))
+                    "usable       "
+                            + NumberFormats.bytes(
+                                    FaultTolerance.usableBytes(state, GatewayPools.defaultDataPool(state.map())))
                             + " for S3" + redundancy(state.map()),
                     "survives     " + disks.describe("disk"),
                     "survives     " + FaultTolerance.ofHosts(state).describe("host")));
@@ -113,12 +117,11 @@ final class ServerReport {
     }
 
     private static String redundancy(OsdMap map) {
-        PgPool pool = map.pool(map.poolId(GatewayPools.DATA));
+        PgPool pool = map.pool(map.poolId(GatewayPools.defaultDataPool(map)));
         if (pool == null) {
             return "";
         }
-        int k = pool.isErasure() ? map.dataShards(pool) : 1;
-        return ", with the layout " + new Layout(k, pool.size() - k);
+        return ", with the layout " + Layout.of(map, pool);
     }
 
     private static Stream<String> sharedDevices(ClusterState state, String host) {

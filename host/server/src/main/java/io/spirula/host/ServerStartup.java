@@ -19,6 +19,7 @@ import io.spirula.host.disk.Membership;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.plan.Layout;
+import io.spirula.host.plan.LayoutPlan;
 import io.spirula.host.plan.MonitorPlan;
 import io.spirula.host.plan.PoolPlan;
 import io.spirula.host.setup.NewCluster;
@@ -193,9 +194,10 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
     /** Refuses a {@code --layout} that would have no effect. */
     static void requireLayout(ServerOptions options, ClusterState state) {
         Optional<Layout> actual = PoolPlan.layout(state);
-        if (options.layout() != null && !actual.equals(Optional.of(options.layout()))) {
+        if (options.layout() != null && !LayoutPlan.hasHad(state, options.layout())) {
             throw new ConfigException("--layout applies to a new cluster, and this one has "
-                    + actual.map(Layout::toString).orElse("its own pools"));
+                    + actual.map(Layout::toString).orElse("its own pools")
+                    + (actual.isPresent() ? ": see 'spirula change-layout'" : ""));
         }
     }
 

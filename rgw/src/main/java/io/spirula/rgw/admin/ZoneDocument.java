@@ -13,6 +13,7 @@ import io.spirula.rgw.zone.SyncPolicy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** Writes the documents of zones, zone groups and periods in the form of Ceph's rgw_zone.cc. */
@@ -68,7 +69,7 @@ public final class ZoneDocument {
                 .forEach((name, pool) ->
                         out.openObject(name).put("data_pool", pool).close());
         out.close()
-                .put("data_extra_pool", GatewayPools.DATA)
+                .put("data_extra_pool", Objects.requireNonNullElse(placement.defaultPool(), GatewayPools.DATA))
                 .put("index_type", 0)
                 .close();
     }
@@ -212,7 +213,7 @@ public final class ZoneDocument {
 
     private static Map<String, String> pools(StorageClassPlacement placement) {
         Map<String, String> pools = new TreeMap<>(placement.pools());
-        pools.putIfAbsent(STANDARD, GatewayPools.DATA);
+        pools.putIfAbsent(STANDARD, GatewayPools.ofPlace(placement.place(STANDARD)));
         return pools;
     }
 

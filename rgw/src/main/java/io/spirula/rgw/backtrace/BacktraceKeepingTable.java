@@ -183,7 +183,13 @@ public record BacktraceKeepingTable(ClaimRevokingTable table, BacktraceStore bac
             AnchoredVersion old = before.get(anchor);
             boolean isCurrent = now.placed.isCurrent;
             if (current == null || !isCurrent && (old == null || !old.placed.isCurrent)) {
-                return refresh(anchor, after);
+                List<BlobAddress> former = before.entrySet().stream()
+                        .filter(e -> old == null
+                                && e.getValue().placed.version.order().equals(now.placed.version.order()))
+                        .map(Map.Entry::getKey)
+                        .toList();
+                return AsyncLoop.each(former, from -> backtraces.inheritNewer(from, anchor, now.parts, mark))
+                        .thenCompose(x -> refresh(anchor, after));
             }
             List<Bytes> newer = current.hasBlobs() ? List.of() : List.of(current.stored());
             VersionRecord record = new VersionRecord(now.placed.version.stored(), isCurrent, newer);

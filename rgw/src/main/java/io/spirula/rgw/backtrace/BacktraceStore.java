@@ -85,6 +85,31 @@ public record BacktraceStore(
         return markPending(blob, Backtrace.PENDING + "doubtful");
     }
 
+    /**
+     * Records a doubtful version in a new copy of its anchor, which must be {@linkplain #markDoubtful marked}.
+     *
+     * @param parts the encoded list of its parts, if it has any
+     */
+    public CompletableFuture<Boolean> recordDoubtful(BlobAddress copy, VersionRecord record, @Nullable Bytes parts) {
+        return write(copy, Backtrace.NONE, record, partsOf(parts), List.of());
+    }
+
+    /**
+     * Passes the list of newer delete markers on to the new anchor of a noncurrent version that has moved. The index
+     * tells them only for a key's newest versions. The new anchor stays pending until it is refreshed with this mark.
+     */
+    CompletableFuture<Boolean> inheritNewer(BlobAddress from, BlobAddress to, List<Part> parts, String mark) {
+        if (slots.isSlot(to)) { // A pack is written with its records.
+            return completedFuture(false);
+        }
+        return read(from).thenCompose(old -> {
+            VersionRecord known = old.version();
+            return known == null || known.newer().isEmpty()
+                    ? completedFuture(false)
+                    : markPending(to, mark).thenCompose(x -> write(to, Backtrace.NONE, known, parts, List.of()));
+        });
+    }
+
     String newMark() {
         return Backtrace.PENDING + uniqueNames.get();
     }

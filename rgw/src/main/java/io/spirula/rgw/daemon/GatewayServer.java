@@ -36,6 +36,7 @@ import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.sync.MultisiteAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -133,6 +134,7 @@ public final class GatewayServer implements AutoCloseable {
         if (gateway.store().cluster().isPresent()) {
             repeat("update the copy of the metadata", METADATA_COPY_PAUSE, gateway::maintainMetadataCopy);
         }
+        repeat("read the pools of the storage classes", PlacementLease.RENEWAL, gateway::refreshPlacement);
         LogObjectWriter logs = new LogObjectWriter(gateway, new Authorizer());
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
         LifecycleWorker lifecycle = new LifecycleWorker(gateway, settings.lifecycleDay());

@@ -552,6 +552,12 @@ record BucketIndex(
         }
     }
 
+    /** Returns a view whose changes cause no events and no entries in the sync log. */
+    BucketIndex unobserved() {
+        return new BucketIndex(
+                table, queues, names, garbageDelay, (kind, key, version, change) -> () -> {}, () -> null, guard);
+    }
+
     /** Returns a view whose commits must pass another guard first. */
     BucketIndex guardedBy(Supplier<CompletableFuture<Void>> other) {
         return new BucketIndex(

@@ -156,7 +156,12 @@ public final class BucketObjects {
                     && store.driver().format().includes(StoreFormat.V0_2)) {
                 writer.deferDurability();
             }
-            return writer.write(length, BlobWriter.INLINE_BYTES, data -> data.blob() != null ? insert(key, draft, data, condition, yields) : admitSmall(draft).thenCompose(unused -> insert(key, draft, data, condition, yields)));
+            return writer.write(
+                    length,
+                    BlobWriter.INLINE_BYTES,
+                    data -> data.blob() != null
+                            ? insert(key, draft, data, condition, yields)
+                            : admitSmall(draft).thenCompose(unused -> insert(key, draft, data, condition, yields)));
         });
     }
 
@@ -388,7 +393,12 @@ public final class BucketObjects {
      * has changed since it was read.
      */
     public CompletableFuture<ObjectVersion> transition(Bytes key, ObjectVersion version, String storageClass) {
-        return new StorageClassTransition(store, index, bucket.id()).run(key, version, storageClass);
+        return mover(key).transition(version, storageClass);
+    }
+
+    /** Returns a mover for one move of blobs that belong to a key. */
+    public BlobMover mover(Bytes key) {
+        return new BlobMover(store, index, bucket.id(), key);
     }
 
     public CompletableFuture<ObjectListing> list(ObjectListing.Query range) {

@@ -19,6 +19,7 @@ import io.spirula.rgw.pack.SlotBacktraces;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.PlacementLease;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -60,7 +62,7 @@ public final class GatewayStorageLayer {
     private static final String MASTER_KEY = "master-key";
     /**
      * The namespace in the {@link NamedDocumentStore} for gateway-wide settings, such as default quotas, rate limits
-     * and storage classes. Gateways read them once, when they start.
+     * and storage classes. Gateways follow the storage classes, and read the others only when they start.
      */
     public static final String GLOBAL = "global";
 
@@ -81,6 +83,7 @@ public final class GatewayStorageLayer {
     private final GatewayStore store;
     private volatile ObjectDataContext data;
     private volatile long maxPutBytes = MAX_PUT_BYTES;
+    private final PlacementLease placementLease;
     private final CachedTable root;
     private final CacheCounters cacheCounters;
     private final IdGenerator names;
@@ -120,6 +123,7 @@ public final class GatewayStorageLayer {
             Duration garbageDelay,
             EncryptionSettings encryption,
             Map<String, String> global,
+            PlacementLease placementLease,
             @Nullable GatewayStorageLayer main,
             ReactorLink toMain) {
         this.store = store;
@@ -129,9 +133,11 @@ public final class GatewayStorageLayer {
         this.queues = main == null ? new RowUpdateQueues() : main.queues.through(toMain);
         this.reactors = main == null ? 1 : main.reactors;
         this.gatewayHeapBytes = main == null ? Runtime.getRuntime().maxMemory() : main.gatewayHeapBytes;
+        this.placementLease = placementLease;
+        store.fenceWrites(placementLease::requireOpen);
         this.data = new ObjectDataContext(
                 store,
-                StorageClassPlacement.of(global),
+                placementLease::current,
                 new StreamBuffers(heapBytes() / HEAP_PER_UPLOADS, tenants),
                 WorkerPool.NONE,
                 main == null ? new BackgroundTasks(clock) : main.background());
@@ -181,13 +187,26 @@ public final class GatewayStorageLayer {
             RandomGenerator random,
             Duration garbageDelay,
             EncryptionSettings encryption) {
+        long startNanos = clock.nanoTime();
         return store.createTable(ROOT)
-                .thenCompose(x -> new NamedDocumentStore(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL))
-                .thenApply(global -> new GatewayStorageLayer(
-                        store, clock, random, garbageDelay, encryption, global, null, ReactorLink.NONE))
+                .thenCompose(x -> readGlobal(store))
+                .thenApply(global -> {
+                    var lease = new PlacementLease(
+                            clock, () -> readPlacement(store), StorageClassPlacement.of(global), startNanos);
+                    return new GatewayStorageLayer(
+                            store, clock, random, garbageDelay, encryption, global, lease, null, ReactorLink.NONE);
+                })
                 .thenCompose(layer -> store.metadataCopy()
                         .createIfMissing(layer.placeOfMetadataCopy())
                         .thenApply(x -> layer));
+    }
+
+    private static CompletableFuture<SequencedMap<String, String>> readGlobal(GatewayStore store) {
+        return new NamedDocumentStore(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL);
+    }
+
+    private static CompletableFuture<StorageClassPlacement> readPlacement(GatewayStore store) {
+        return readGlobal(store).thenApply(StorageClassPlacement::of);
     }
 
     /** Divides the gateway's {@code bytes} of the heap among {@code count} reactors. Must precede all requests. */
@@ -195,7 +214,7 @@ public final class GatewayStorageLayer {
         gatewayHeapBytes = bytes;
         reactors = count;
         StreamBuffers memory = new StreamBuffers(heapBytes() / HEAP_PER_UPLOADS, tenants);
-        data = new ObjectDataContext(store, data.placement(), memory, data.workers(), data.background());
+        data = new ObjectDataContext(store, data.placements(), memory, data.workers(), data.background());
     }
 
     /** Returns the bytes of the heap from which this reactor's budgets and caches are derived. */
@@ -222,7 +241,8 @@ public final class GatewayStorageLayer {
      */
     public GatewayStorageLayer onReactor(GatewayStore driver, RandomGenerator random, ReactorLink link) {
         otherDrivers.add(driver);
-        return new GatewayStorageLayer(driver, clock, random, garbageDelay, encryption, global, this, link);
+        var lease = new PlacementLease(placementLease, () -> readPlacement(driver));
+        return new GatewayStorageLayer(driver, clock, random, garbageDelay, encryption, global, lease, this, link);
     }
 
     /** Returns the counters of the caches of users, buckets and settings, for all reactors together. */
@@ -237,7 +257,7 @@ public final class GatewayStorageLayer {
 
     /** Computes the MD5 of large uploads on these workers from now on, instead of on the reactor. */
     public void computeOn(WorkerPool workers) {
-        data = new ObjectDataContext(store, data.placement(), data.memory(), workers, data.background());
+        data = new ObjectDataContext(store, data.placements(), data.memory(), workers, data.background());
     }
 
     /** Lowers the maximum size of a single PUT or copy (rgw_max_put_size). */
@@ -323,7 +343,17 @@ public final class GatewayStorageLayer {
         return global;
     }
 
-    /** Returns the storage classes that were defined when this gateway started. */
+    /** Returns whether objects may begin to use data that is in a pool now: see {@link PlacementLease}. */
+    public CompletableFuture<Boolean> isPoolOpen(String pool) {
+        return placementLease.isOpen(pool);
+    }
+
+    /** Reads the pools of the storage classes again, for all reactors. */
+    public CompletableFuture<StorageClassPlacement> refreshPlacement() {
+        return placementLease.renew();
+    }
+
+    /** Returns the pools of the storage classes. A running gateway reads them every few seconds. */
     public StorageClassPlacement placement() {
         return data.placement();
     }

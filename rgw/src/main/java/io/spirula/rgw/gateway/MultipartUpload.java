@@ -22,7 +22,8 @@ public record MultipartUpload(
         Bytes acl,
         Map<String, String> headers,
         Map<String, String> attributes) {
-    static final Codec<MultipartUpload> CODEC = Codec.struct(1, 1, MultipartUpload::encode, MultipartUpload::decode);
+    public static final Codec<MultipartUpload> CODEC =
+            Codec.struct(1, 1, MultipartUpload::encode, MultipartUpload::decode);
 
     private void encode(Encoder out) {
         out.string(id).string(initiator).time(started);

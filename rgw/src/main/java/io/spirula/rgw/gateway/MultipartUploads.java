@@ -353,7 +353,7 @@ public final class MultipartUploads {
      * Returns the bucket index address of the multipart upload that a part belongs to, given the part's column in the
      * index.
      */
-    static CellAddress uploadOfPart(Bytes column) {
+    public static CellAddress uploadOfPart(Bytes column) {
         return new CellAddress(TableSection.UPLOAD, column.slice(0, column.size() - "00000".length()));
     }
 

@@ -26,6 +26,12 @@ public final class ObjectAttributeNames {
     /** The number of parts that the version was uploaded in. */
     public static final String PARTS = "parts";
 
+    /**
+     * The id of the first blob of a version whose parts have moved. It makes the stored version differ after each move,
+     * so that a change that expects the version also expects its list of parts. Other zones do not get it.
+     */
+    public static final String MOVED_TO = "moved-to";
+
     /** The encryption of the data: AES256, aws:kms, or customer for a key that each request contains. */
     public static final String ENCRYPTION = "encryption";
 

@@ -6,6 +6,7 @@ import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
+import java.util.function.Supplier;
 
 /**
  * The services for reading and writing object data: the storage driver, the placement of storage classes, the memory
@@ -13,18 +14,18 @@ import io.spirula.rgw.stream.WorkerPool;
  */
 record ObjectDataContext(
         GatewayStore driver,
-        StorageClassPlacement placement,
+        Supplier<StorageClassPlacement> placements,
         StreamBuffers memory,
         WorkerPool workers,
         BackgroundTasks background,
         UserThrottle throttle) {
     ObjectDataContext(
             GatewayStore driver,
-            StorageClassPlacement placement,
+            Supplier<StorageClassPlacement> placements,
             StreamBuffers memory,
             WorkerPool workers,
             BackgroundTasks background) {
-        this(driver, placement, memory, workers, background, UserThrottle.NONE);
+        this(driver, placements, memory, workers, background, UserThrottle.NONE);
     }
 
     /**
@@ -33,7 +34,11 @@ record ObjectDataContext(
      */
     ObjectDataContext of(UserThrottle user, boolean anonymous) {
         return new ObjectDataContext(
-                driver, placement, anonymous ? memory : memory.of(user), workers, background, user);
+                driver, placements, anonymous ? memory : memory.of(user), workers, background, user);
+    }
+
+    StorageClassPlacement placement() {
+        return placements.get();
     }
 
     BlobStore blobs(String place) {

@@ -224,7 +224,14 @@ public record ObjectVersion(
 
     /** Returns whether both are the same version with the same metadata, even if its data has moved. */
     public boolean isSameAs(@Nullable ObjectVersion other) {
-        return other != null && equals(other.moved(other.storageClass, content));
+        return other != null && withoutMoveMark().equals(other.withoutMoveMark().moved(other.storageClass, content));
+    }
+
+    /** Returns this version without the attribute {@link ObjectAttributeNames#MOVED_TO}. */
+    public ObjectVersion withoutMoveMark() {
+        return attributes.containsKey(ObjectAttributeNames.MOVED_TO)
+                ? withAttribute(ObjectAttributeNames.MOVED_TO, null)
+                : this;
     }
 
     /** Returns this version with its inline data or part list attached, which saves a later read. */

@@ -8,6 +8,7 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * A part of a multipart upload, or of the object that was made of it.
@@ -40,6 +41,13 @@ public record UploadedPart(
     /** Returns this part with its data in another blob. */
     public UploadedPart moved(BlobRef other) {
         return new UploadedPart(number, other, size, salt, etag, modified, checksums);
+    }
+
+    /** Returns parts with their data in other blobs, which have the same order. */
+    public static List<UploadedPart> moved(List<UploadedPart> parts, List<BlobRef> others) {
+        return IntStream.range(0, parts.size())
+                .mapToObj(i -> parts.get(i).moved(others.get(i)))
+                .toList();
     }
 
     private void encode(Encoder out) {

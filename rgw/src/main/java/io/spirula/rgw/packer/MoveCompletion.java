@@ -3,6 +3,7 @@ package io.spirula.rgw.packer;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BacktraceStore;
@@ -13,7 +14,9 @@ import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.rados.GatewayPools;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -53,8 +56,11 @@ final class MoveCompletion {
     }
 
     /** Completes a move that another gateway has begun, and queues the packs that it has emptied. */
-    CompletableFuture<Void> takeOver() {
-        return IndexedVersion.ofEntries(bucket.index(), entries)
+    CompletableFuture<Void> takeOver(long generation) {
+        return bucket.gateway()
+                .isPoolOpen(GatewayPools.ofPlace(pack.place()))
+                .thenCompose(isOpen -> isOpen ? CompletableFuture.allOf() : divert(generation))
+                .thenCompose(unused -> IndexedVersion.ofEntries(bucket.index(), entries))
                 .thenCompose(this::run)
                 .thenCompose(
                         unused -> AsyncLoop.each(vacated.keySet(), origin -> bucket.queue(PackTask.changed(origin))));
@@ -86,10 +92,38 @@ final class MoveCompletion {
                 .exceptionallyCompose(FutureFailures.on(StoreException.Damaged.class, () -> completedFuture(false)));
     }
 
+    /**
+     * Moves the versions that are still at their origins to a new pack instead. This pack may have arrived after its
+     * pool was found empty, and may be deleted with it.
+     */
+    private CompletableFuture<Void> divert(long generation) {
+        return bucket.packs()
+                .bodies(entries)
+                .thenCombine(IndexedVersion.ofEntries(bucket.index(), entries), (bodies, indexed) -> {
+                    List<PackMover.Load> loads = new ArrayList<>();
+                    for (int i = 0; i < entries.size(); i++) {
+                        PackEntry entry = entries.get(i);
+                        if (isAtOrigin(entry, indexed.get(i))) {
+                            Bytes body = bodies.get(entry.number());
+                            if (body == null) {
+                                throw new StoreException.Damaged("pack " + pack.id() + " cannot be read");
+                            }
+                            loads.add(new PackMover.Load(indexed.get(i), body, null, generation));
+                        }
+                    }
+                    return loads;
+                })
+                .thenCompose(new PackMover(bucket)::move);
+    }
+
+    private static boolean isAtOrigin(PackEntry entry, IndexedVersion indexed) {
+        PackSlot origin = entry.origin();
+        return origin == null ? indexed.isUnpacked(entry.token()) : indexed.isIn(origin);
+    }
+
     /** Ends only when the version has left its origin, so that no late commit can point it to the slot. */
     private CompletableFuture<Void> adopt(PackEntry entry, IndexedVersion indexed, int attempt) {
-        PackSlot origin = entry.origin();
-        if (!(origin == null ? indexed.isUnpacked(entry.token()) : indexed.isIn(origin))) {
+        if (!isAtOrigin(entry, indexed)) {
             return conclude(entry, indexed, indexed.isIn(entry.slot()));
         }
         if (attempt > MAX_ATTEMPTS) {

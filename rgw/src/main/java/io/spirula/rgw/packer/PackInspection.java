@@ -48,7 +48,9 @@ record PackInspection(BucketPacks bucket, PackState state, List<PackEntry> entri
                 }
                 return state.isComplete()
                         ? completedFuture(Optional.of(new PackInspection(bucket, state, entries)))
-                        : new MoveCompletion(bucket, pack, entries).takeOver().thenCompose(unused -> of(bucket, pack));
+                        : new MoveCompletion(bucket, pack, entries)
+                                .takeOver(state.header().generation())
+                                .thenCompose(unused -> of(bucket, pack));
             });
         });
     }

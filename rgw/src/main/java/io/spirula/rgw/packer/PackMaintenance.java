@@ -1,7 +1,6 @@
 package io.spirula.rgw.packer;
 
 import io.spirula.rgw.backtrace.BlobAddress;
-import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.store.StoreFormat;
@@ -40,8 +39,8 @@ public record PackMaintenance(GatewayStorageLayer gateway, PackSettings settings
      * Moves the versions of a pack to the pools that their storage classes have now, and removes the pack. It stays if
      * the pool is full, or if it has versions that are damaged or doubtful.
      */
-    public CompletableFuture<Void> relocate(Bucket owner, BlobAddress pack) {
-        BucketPacks bucket = new BucketPacks(gateway, owner.id(), settings);
+    public CompletableFuture<Void> relocate(String bucketId, BlobAddress pack) {
+        BucketPacks bucket = new BucketPacks(gateway, bucketId, settings);
         PackTask task = new PackTask(pack, PackTask.Kind.CHANGED, bucket.now().plus(settings.lease()));
         return bucket.queue(task)
                 .thenCompose(queued -> PackInspection.of(bucket, pack))

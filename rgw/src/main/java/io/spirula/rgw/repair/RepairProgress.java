@@ -22,7 +22,7 @@ public final class RepairProgress {
     }
 
     /** Reports a line at once. */
-    void say(String line) {
+    public void say(String line) {
         lastNanos = clock.nanoTime();
         lines.accept(line);
     }

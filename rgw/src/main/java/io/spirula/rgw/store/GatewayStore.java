@@ -4,6 +4,7 @@ import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.types.Uuid;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A storage driver of the gateway. All futures complete on the gateway's reactor, and fail with a
@@ -48,6 +49,12 @@ public interface GatewayStore extends AutoCloseable {
     default boolean isSamePool(String place, String other) {
         return place.equals(other);
     }
+
+    /**
+     * Makes each write to a blob end with a check of its pool's name, and fail if that does. A driver without pools
+     * ignores the check.
+     */
+    default void fenceWrites(Function<String, CompletableFuture<Void>> check) {}
 
     /** Returns the blob store of a placement target, such as STANDARD; see {@link StorageClassPlacement}. */
     BlobStore blobs(String place);

@@ -89,7 +89,7 @@ class StreamBuffersTest {
         StreamBuffers memory = new StreamBuffers(4 << 20, ledger);
         ObjectDataContext store = new ObjectDataContext(
                 driver,
-                StorageClassPlacement.of(Map.of()),
+                () -> StorageClassPlacement.of(Map.of()),
                 memory,
                 WorkerPool.NONE,
                 new BackgroundTasks(new FixedClock()));
@@ -150,7 +150,7 @@ class StreamBuffersTest {
         StreamBuffers memory = new StreamBuffers(1 << 20, ledger);
         ObjectDataContext store = new ObjectDataContext(
                 new MemoryStore(),
-                StorageClassPlacement.of(Map.of()),
+                () -> StorageClassPlacement.of(Map.of()),
                 memory,
                 WorkerPool.NONE,
                 new BackgroundTasks(new FixedClock()));
@@ -173,7 +173,7 @@ class StreamBuffersTest {
         StreamBuffers memory = new StreamBuffers(256 << 20, ledger);
         ObjectDataContext store = new ObjectDataContext(
                 new MemoryStore(),
-                StorageClassPlacement.of(Map.of()),
+                () -> StorageClassPlacement.of(Map.of()),
                 memory,
                 workers,
                 new BackgroundTasks(new FixedClock()));
@@ -201,7 +201,7 @@ class StreamBuffersTest {
         SlowStore driver = new SlowStore(new MemoryStore());
         ObjectDataContext store = new ObjectDataContext(
                 driver,
-                StorageClassPlacement.of(Map.of()),
+                () -> StorageClassPlacement.of(Map.of()),
                 new StreamBuffers(limitMiB << 20, ledger),
                 WorkerPool.NONE,
                 new BackgroundTasks(new FixedClock()));
@@ -227,7 +227,7 @@ class StreamBuffersTest {
         BlobRef blob = write(
                         new ObjectDataContext(
                                 driver,
-                                StorageClassPlacement.of(Map.of()),
+                                () -> StorageClassPlacement.of(Map.of()),
                                 new StreamBuffers(64 << 20, ledger),
                                 WorkerPool.NONE,
                                 new BackgroundTasks(new FixedClock())),
@@ -236,7 +236,7 @@ class StreamBuffersTest {
                 .join();
         ObjectDataContext store = new ObjectDataContext(
                 driver,
-                StorageClassPlacement.of(Map.of()),
+                () -> StorageClassPlacement.of(Map.of()),
                 new StreamBuffers(limitMiB << 20, ledger),
                 WorkerPool.NONE,
                 new BackgroundTasks(new FixedClock()));

@@ -24,10 +24,11 @@ import picocli.CommandLine.Parameters;
             ServerCommands.Serve.class,
             ServerCommands.Token.class,
             ServerCommands.ReplaceDisk.class,
+            ServerCommands.ChangeLayout.class,
             ServerCommands.Recover.class
         },
         description = {
-            "server, token, replace-disk and recover run a machine in one process: see docs/operate/server.md.",
+            "server, token, replace-disk, change-layout and recover are for servers: see docs/operate/server.md.",
             "The other commands maintain a cluster of separate daemons: see docs/operate/operations.md.",
             "They run as root on a host with a monitor, and reach the other hosts by ssh as root.",
             "Each command can be repeated, and completes the work of an interrupted one."

@@ -9,10 +9,12 @@ import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
+import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.host.ClusterRecovery;
 import io.spirula.host.JoinToken;
+import io.spirula.host.LayoutChange;
 import io.spirula.host.ReplacementRequest;
 import io.spirula.host.Server;
 import io.spirula.host.ServerOptions;
@@ -20,13 +22,16 @@ import io.spirula.host.daemon.IdleMemoryRelease;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.plan.Layout;
+import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
 import io.spirula.rgw.daemon.RootKey;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.tools.cli.ProgramVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -253,6 +258,43 @@ public final class ServerCommands {
                 return 0;
             } catch (IOException e) {
                 throw new ConfigException(DiskSet.describe(e), e);
+            }
+        }
+    }
+
+    /** The command {@code spirula change-layout}. */
+    @Command(
+            name = "change-layout",
+            description = "Move the S3 data of running servers to another redundancy.",
+            footer = "spirula change-layout /mnt/disk1 4+2")
+    public static final class ChangeLayout implements Runnable {
+        @Parameters(
+                index = "0",
+                paramLabel = "DIR",
+                description = "A disk of a running server, or another directory with a ceph.conf.")
+        Path directory = Path.of("");
+
+        @Parameters(index = "1", paramLabel = "LAYOUT", description = "The new layout, such as copies=3, 2+2 or 8+3.")
+        String layout = "";
+
+        @Option(names = "--dry-run", description = "Only show what would move, and check the disks and the space.")
+        boolean isDryRun;
+
+        @Option(
+                names = "--upload-wait",
+                paramLabel = "TIME",
+                description = "The time for uploads that have begun in the old pool (default: 15m).")
+        @Nullable
+        String uploadWait;
+
+        @Override
+        public void run() {
+            Duration wait = uploadWait == null
+                    ? PoolMigration.UPLOAD_WAIT
+                    : ConfigValueParser.span("--upload-wait", uploadWait);
+            LayoutChange change = new LayoutChange(Layout.parse(layout), isDryRun, wait, System.out);
+            try (NettyReactor reactor = NettyReactor.start("change-layout")) {
+                change.run(new DiskDirectory(directory).conf(), RadosEnvironment.on(reactor));
             }
         }
     }

@@ -23,7 +23,7 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
             num-shards object op-mask period pipe-id placement-id prefix priority quota-scope ratelimit-scope realm-id
             realm-new-name retry-delay-ms rgw-realm rgw-zone rgw-zonegroup secret secret-key source-bucket source-zone
             source-zone-id source-zone-ids source-zones standalone start-date status storage-class subuser sync-from
-            sync-from-rm tenant tier-type timeout-sec uid url zone-id zone-ids zone-new-name zonegroup-id
+            sync-from-rm tenant tier-type timeout-sec uid upload-wait url zone-id zone-ids zone-new-name zonegroup-id
             zonegroup-new-name zones
             """.split("\\s+"));
 
@@ -31,7 +31,7 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
             account-root admin allow-unordered bypass-gc check-objects commit default fix gen-access-key gen-secret
             include-all inconsistent-index master only-new prefix-rm pretty-format purge-data purge-keys purge-objects
             read-only remove-deleted reset-stats show-log-entries show-log-sum skip-data staging sync-from-all
-            sync-stats system warnings-only yes-i-really-mean-it
+            sync-stats system dry-run warnings-only yes-i-really-mean-it
             """.split("\\s+"));
 
     /** Parses the arguments. Underscores and dashes in options are equivalent. */
@@ -64,6 +64,9 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
         }
         if (values.containsKey("secret-key") && values.containsKey("gen-secret")) {
             throw AdminCommandFailed.invalid("ERROR: key parameter conflict, --secret & --gen-secret");
+        }
+        if (values.containsKey("dry-run") && !words.equals(List.of("zone", "placement", "migrate"))) {
+            throw AdminCommandFailed.invalid("ERROR: invalid flag --dry-run"); // The command would run nevertheless.
         }
         return new AdminArguments(words, new AdminParameters(values));
     }

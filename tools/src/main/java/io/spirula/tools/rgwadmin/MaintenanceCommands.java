@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.types.Errno;
@@ -7,11 +8,14 @@ import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.UsageDocument;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
+import io.spirula.rgw.migration.PoolMigration;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.s3.object.HttpTime;
+import io.spirula.rgw.s3.object.StorageClasses;
 import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.file.FileStore;
@@ -53,16 +57,42 @@ final class MaintenanceCommands {
         commands.put("zone placement add", MaintenanceCommands::addStorageClass);
         commands.put("zone placement modify", MaintenanceCommands::addStorageClass);
         commands.put("zone placement rm", s -> setPool(s, null));
+        commands.put("zone placement migrate", MaintenanceCommands::migrate);
+    }
+
+    private static void migrate(AdminInvocation session) {
+        GatewayStorageLayer gateway = session.gateway();
+        String name = session.has("storage-class") ? session.text("storage-class") : PoolMigration.STANDARD;
+        if (!StorageClasses.exists(
+                session.has("placement-id") ? ZoneCommands.placement(session) : gateway.placement(), name)) {
+            throw AdminCommandFailed.invalid("ERROR: there is no storage class " + name);
+        }
+        Duration uploadWait = session.has("upload-wait")
+                ? ConfigValueParser.span("--upload-wait", session.text("upload-wait"))
+                : PoolMigration.UPLOAD_WAIT;
+        PoolMigration migration = AdminInvocation.await(PoolMigration.plan(gateway, name, dataPool(session), line -> {
+            session.out().println(line);
+            session.out().flush();
+        }));
+        AdminInvocation.await(migration.checkSpace(_ -> {}));
+        if (!session.parameters().isOn("dry-run")) {
+            AdminInvocation.await(migration.run(uploadWait));
+        }
     }
 
     private static void addStorageClass(AdminInvocation session) {
+        setPool(session, dataPool(session));
+    }
+
+    /** Returns the pool that {@code --data-pool} names. Fails unless it can be read. */
+    private static String dataPool(AdminInvocation session) {
         String pool = session.text("data-pool");
         if (!pool.matches("[\\w.-]{1,120}")) {
             throw AdminCommandFailed.invalid(
                     "ERROR: --data-pool must name a pool with letters, digits, '.', '-' and '_'");
         }
         AdminInvocation.await(session.gateway().checkPool(pool));
-        setPool(session, pool);
+        return pool;
     }
 
     /**
@@ -78,7 +108,7 @@ final class MaintenanceCommands {
         QuotaAndRateLimitCommands.changeGlobal(session, StorageClassPlacement.SETTING + name, old -> pool);
         SortedMap<String, String> pools = new TreeMap<>(before.pools());
         pools.compute(name, (x, old) -> pool);
-        ZoneCommands.printZone(session, new StorageClassPlacement(pools));
+        ZoneCommands.printZone(session, before.withPools(pools));
     }
 
     private static void collectGarbage(AdminInvocation session) {
@@ -102,7 +132,7 @@ final class MaintenanceCommands {
                             .openArray("objs");
                     for (Map.Entry<String, String> blob : garbage.blobs().entrySet()) {
                         out.openObject("obj")
-                                .put("pool", StorageClassPlacement.poolOfPlace(blob.getValue(), GatewayPools.DATA))
+                                .put("pool", GatewayPools.ofPlace(blob.getValue()))
                                 .put("oid", blob.getKey())
                                 .put("key", "")
                                 .put("instance", "")

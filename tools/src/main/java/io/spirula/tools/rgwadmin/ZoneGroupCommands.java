@@ -211,7 +211,7 @@ final class ZoneGroupCommands {
         SortedMap<String, String> pools =
                 new TreeMap<>(ZoneCommands.placement(session).pools());
         pools.compute(session.required("storage-class"), (name, before) -> pool);
-        listTargets(session, new StorageClassPlacement(pools));
+        listTargets(session, session.gateway().placement().withPools(pools));
     }
 
     private static void listTargets(AdminInvocation session, StorageClassPlacement placement) {

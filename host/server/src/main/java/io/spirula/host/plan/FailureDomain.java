@@ -2,7 +2,6 @@ package io.spirula.host.plan;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.pool.PgPool;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.Rule;
@@ -42,15 +41,14 @@ enum FailureDomain {
     /**
      * Returns the strongest failure domain that places all copies or shards of a pool.
      *
-     * @param spares the number of copies or shards that the pool can lose
      * @param hosts the number of working OSDs on each host that has any
      */
-    static FailureDomain strongest(PgPool pool, int spares, Collection<Long> hosts) {
+    static FailureDomain strongest(Layout pool, Collection<Long> hosts) {
         if (hosts.size() >= Math.max(2, pool.size())) {
             return HOST;
         }
         boolean pairsFit = hosts.size() >= 3 && 2 * hosts.size() >= pool.size() && Collections.min(hosts) >= 2;
-        return pool.isErasure() && spares >= 2 && pairsFit ? HOST_PAIRS : OSD;
+        return pool.isErasure() && pool.m() >= 2 && pairsFit ? HOST_PAIRS : OSD;
     }
 
     /** Returns the number of a rule with this failure domain, if the map has one. */

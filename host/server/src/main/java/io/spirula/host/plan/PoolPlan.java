@@ -34,7 +34,7 @@ public final class PoolPlan {
     /** The records of the OSDs that are out only until they, or their replacements, are up again. */
     static final String OUT = "out/";
 
-    private static final String LAYOUT = "layout";
+    static final String LAYOUT = "layout";
 
     /** The record with the default number of copies. Only pools that have this number get more. */
     private static final String COPIES = "copies";
@@ -50,6 +50,9 @@ public final class PoolPlan {
 
     private static final String PROFILE = "server";
     private static final int FIRST_PGS = 8;
+
+    /** The pools that must survive the same losses as the S3 data. */
+    static final List<String> S3_METADATA = List.of(GatewayPools.META, GatewayPools.INDEX);
 
     private PoolPlan() {}
 
@@ -73,8 +76,7 @@ public final class PoolPlan {
             settings.add(BOTH_COPIES);
         }
         if (layout.isErasure()) {
-            List<String> profile = List.of("k=" + layout.k(), "m=" + layout.m(), "crush-failure-domain=osd");
-            settings.add(ClusterCommand.of("osd erasure-code-profile set", "name", PROFILE, "profile", profile));
+            settings.add(setProfile(PROFILE, layout));
         }
         Map<String, Integer> pgNums = new LinkedHashMap<>(GatewayPools.pgNums());
         pgNums.put(RBD, FIRST_PGS);
@@ -104,6 +106,11 @@ public final class PoolPlan {
         return List.of(settings, pools, properties, List.of(putRecord(LAYOUT, layout)));
     }
 
+    static ClusterCommand setProfile(String name, Layout code) {
+        List<String> profile = List.of("k=" + code.k(), "m=" + code.m(), "crush-failure-domain=osd");
+        return ClusterCommand.of("osd erasure-code-profile set", "name", name, "profile", profile);
+    }
+
     /** Returns whether the next commands depend on the reports of the PGs. */
     static boolean awaitsPgs(ClusterState state) {
         return canAddCopy(state) || state.records().keySet().stream().anyMatch(key -> key.startsWith(MIN_SIZE));
@@ -119,6 +126,7 @@ public final class PoolPlan {
                         enoughTries(state),
                         minSizes(state),
                         furtherCopy(state),
+                        fourthCopy(state),
                         failureDomains(state))
                 .filter(commands -> !commands.isEmpty())
                 .findFirst()
@@ -163,7 +171,7 @@ public final class PoolPlan {
         return commands;
     }
 
-    private static int copies(ClusterState state) {
+    static int copies(ClusterState state) {
         return Integer.parseInt(state.records().getOrDefault(COPIES, "3"));
     }
 
@@ -202,6 +210,25 @@ public final class PoolPlan {
         return commands;
     }
 
+    /** Gives the S3 index and metadata a fourth copy if the data survives three losses. Their min_size stays 2. */
+    private static List<ClusterCommand> fourthCopy(ClusterState state) {
+        OsdMap map = state.map();
+        return S3_METADATA.stream()
+                .filter(name -> {
+                    PgPool pool = map.pool(map.poolId(name));
+                    return layout(state).orElseThrow().m() > 2
+                            && pool != null
+                            && pool.size() == 3
+                            && !pool.has(PoolFlag.NOSIZECHANGE)
+                            && FailureDomain.of(map.crushMap(), pool.crushRule())
+                                    .filter(domain -> domain == FailureDomain.OSD
+                                            || hosts(state).size() > 3)
+                                    .isPresent();
+                })
+                .map(name -> setPool(name, "size", 4))
+                .toList();
+    }
+
     private static List<ClusterCommand> failureDomains(ClusterState state) {
         OsdMap map = state.map();
         CrushMap crush = map.crushMap();
@@ -221,7 +248,7 @@ public final class PoolPlan {
         }
         for (var entry : map.pools().entrySet()) {
             PgPool pool = entry.getValue();
-            FailureDomain wanted = FailureDomain.strongest(pool, pool.size() - needed(map, pool), hosts);
+            FailureDomain wanted = FailureDomain.strongest(Layout.of(map, pool), hosts);
             if (FailureDomain.of(crush, pool.crushRule()).orElse(wanted).compareTo(wanted) < 0
                     && weights.haveRoom(wanted, pool.size(), state.rawBytes())
                     && !wanted.name().equals(state.records().get(DOMAIN + entry.getKey()))) {

@@ -82,6 +82,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private final List<SnapshotClient> snapshots = new ArrayList<>();
     private final List<PoolEventClient> events = new ArrayList<>(1);
     private final GatewayWorkload gateways;
+    private final List<SimMigration> migration = new ArrayList<>(1);
     private final List<AbandonedOp> orphans = new ArrayList<>();
     private final ArrayDeque<String> notes = new ArrayDeque<>();
     private final TreeMap<String, Integer> faults = new TreeMap<>();
@@ -111,6 +112,10 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
             sessions.add(new RandomOpClient(i, cluster, choices.split(), pool, plan.operations, hasty));
         }
         gateways = new GatewayWorkload(plan.gateways, cluster, new SplittableRandom(seed ^ 0x53), this);
+        if (plan.gateways > 0 && settings.has(RunOption.MIGRATIONS)) {
+            migration.add(new SimMigration(
+                    cluster, new SplittableRandom(seed ^ 0x316), gateways, settings.get(RunOption.MIGRATIONS, 0)));
+        }
         List<FaultContext.CrashableClient> clients = new ArrayList<>(sessions);
         clients.addAll(gateways.sessions);
         context = new FaultContext(cluster, operator, clients, plan.hasSpareCopy(), this::note);
@@ -182,7 +187,8 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     private String story() {
         return "after " + Duration.ofNanos(simulation.nowNanos()) + ", trace "
                 + Long.toHexString(simulation.traceHash()) + "; recent events:\n  " + String.join("\n  ", notes) + "\n"
-                + cluster.state() + "\n" + sessions + "\n" + watchers + "\n" + snapshots + events + gateways;
+                + cluster.state() + "\n" + sessions + "\n" + watchers + "\n" + snapshots + events + gateways
+                + migration;
     }
 
     private void note(String what) {
@@ -199,6 +205,8 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         AsyncIoCtx io = createPool();
         fill(io);
         await("the gateways are open", gateways.start(operator.join()));
+        migration.forEach(one -> await("the second data pool is created", SimMigration.createPool(operator.join())));
+        migration.forEach(SimMigration::start);
         cluster.network().usualDelay(plan.messageDelay);
         cluster.network().setTcp(plan.tcp);
         ClusterInvariants invariants = ClusterInvariants.watch(cluster);
@@ -221,6 +229,10 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         }
         watchFor(Duration.ofSeconds(3));
         watchFor(context.timeUntilHealing());
+        for (SimMigration one : migration) {
+            healAll();
+            await("the S3 data has moved", one::isDone, SETTLE);
+        }
         clients().forEach(SimClient::stop);
         settle();
         checkWatchers();
@@ -230,6 +242,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         if (plan.gateways > 0) { // Unlike the other clients, gateways do not wait for space.
             await("no pool is full any more", () -> lastDropNanos == Long.MAX_VALUE, BOOT);
         }
+        migration.forEach(one -> await("the old data pool is listed", one.requireEmptySource(operator.join())));
         await("the gateways' data is checked", gateways.check(operator.join()));
         // A replica may still have to commit a version that its primary has reported, and the manager to receive
         // statistics.

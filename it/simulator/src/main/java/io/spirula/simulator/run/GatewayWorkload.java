@@ -57,6 +57,9 @@ final class GatewayWorkload {
             GatewayPools.INDEX,
             GatewayPools.DATA));
 
+    /** The pool that must have all data of objects at the end. */
+    String dataPool = GatewayPools.DATA;
+
     final OperationTracker board;
     final PackSettings packs;
     private final SplittableRandom random;
@@ -331,7 +334,7 @@ final class GatewayWorkload {
                 .thenCompose(x -> AsyncLoop.each(sessions, session -> compareLists(session.client(), objects)))
                 .thenCompose(x -> compareUsage(last, objects))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
-                .thenCompose(x -> comparePool(operator, GatewayPools.DATA, objects))
+                .thenCompose(x -> comparePool(operator, dataPool, objects))
                 .thenCompose(x ->
                         random.nextBoolean() ? new PackCheck(this, objects).run(operator) : CompletableFuture.allOf())
                 .thenCompose(x -> readAll(last, objects))
@@ -339,15 +342,14 @@ final class GatewayWorkload {
                 .thenCompose(x -> compareLists(client, objects))
                 .thenCompose(x -> compareUsage(last, objects))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
-                .thenCompose(x -> comparePool(operator, GatewayPools.DATA, objects))
+                .thenCompose(x -> comparePool(operator, dataPool, objects))
                 .thenCompose(x -> new PackCheck(this, objects).run(operator))
-
                 .thenCompose(x -> LostMetadataCheck.run(last.gateway()))
                 .thenCompose(x -> AsyncLoop.each(targets, target -> delete(client, target.path())))
                 .thenCompose(x -> compareUsage(last, Map.of()))
                 .thenCompose(x -> AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
-                .thenCompose(x -> comparePool(operator, GatewayPools.DATA, Map.of()))
+                .thenCompose(x -> comparePool(operator, dataPool, Map.of()))
                 .thenCompose(x -> new PackCheck(this, Map.of()).run(operator))
                 .thenCompose(x -> comparePool(operator, GatewayPools.INDEX, Map.of()));
     }

@@ -10,7 +10,7 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.packer.PackMaintenance;
-import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.simulator.SimulationFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,13 +40,15 @@ record PackCheck(GatewayWorkload work, Map<GatewayWorkload.WorkloadObject, Gatew
                 .toList();
         return new PackMaintenance(gateway, work.packs)
                 .runAllNow()
-                .thenCompose(_ -> operator.async().ioCtx(GatewayPools.DATA))
+                .thenCompose(_ -> operator.async().ioCtx(work.dataPool))
                 .thenCompose(io -> GatewayWorkload.names(io.async(), ObjectCursor.START, new ArrayList<>()))
                 .thenCompose(names -> AsyncLoop.map(
                         names.stream()
                                 .flatMap(name -> Stream.ofNullable(packOf(name)))
                                 .toList(),
-                        pack -> contents(new PackStore(gateway.store()), pack)))
+                        pack -> contents(
+                                new PackStore(gateway.store()),
+                                new BlobAddress(StorageClassPlacement.placeOfPool(work.dataPool), pack.id()))))
                 .thenAccept(packs -> {
                     List<String> found =
                             packs.stream().flatMap(List::stream).sorted().toList();

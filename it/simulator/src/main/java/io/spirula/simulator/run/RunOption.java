@@ -34,6 +34,8 @@ enum RunOption {
     /** 1 if clients copy objects with copy-from, 0 if not. */
     COPIES(true),
     GATEWAYS(false),
+    /** The number of times that the S3 data moves to another pool; none by default. */
+    MIGRATIONS(false),
 
     /** The index of the OSDs' store in {@link #STORES}. */
     STORE(true);

@@ -55,6 +55,9 @@ public record RunSettings(
             List.of(RunOption.WATCHERS, RunOption.HOSTS, RunOption.SNAPSHOTS, RunOption.EVENTS, RunOption.ERASURE)
                     .forEach(setting -> all.putIfAbsent(setting, 0));
         }
+        if (has(RunOption.MIGRATIONS)) {
+            all.putIfAbsent(RunOption.OSDS, SimMigration.SHARDS);
+        }
         return new RunSettings(all, nemeses, only);
     }
 

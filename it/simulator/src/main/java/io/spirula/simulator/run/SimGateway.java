@@ -52,7 +52,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     /** The maximum number of requests in flight on one object, which bounds the linearizability search. */
     private static final int MOST_ON_AN_OBJECT = 4;
     /** The time after which garbage collection may remove the data of deleted objects. */
-    private static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
+    static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
 
     private static final int COLLECTION_MILLIS = 4_000;
     private static final int COMPACTION_MILLIS = 2_000;

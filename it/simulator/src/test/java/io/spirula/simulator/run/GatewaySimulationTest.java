@@ -34,4 +34,10 @@ class GatewaySimulationTest {
     void runsAreReproducible() {
         assertThat(SimulatorTest.run(4, SETTINGS)).isEqualTo(SimulatorTest.run(4, SETTINGS));
     }
+
+    @Test
+    void dataMovesFromThreeCopiesToAnErasureCode() {
+        RunSettings settings = SETTINGS.with("--osds", "4").with("--migrations", "1");
+        assertThat(SimulatorTest.run(1, settings).operations()).isPositive();
+    }
 }

@@ -1,6 +1,7 @@
 package io.spirula.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
@@ -13,6 +14,7 @@ import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.FaultTolerance;
 import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.plan.Layout;
+import io.spirula.host.plan.LayoutPlan;
 import io.spirula.host.plan.MonitorPlan;
 import io.spirula.host.plan.MonitorTurn;
 import io.spirula.host.plan.PgSummary;
@@ -342,5 +344,33 @@ class ServerPlansTest {
         assertThat(cluster.leader().daemon().auth().entities()).containsKey(name);
         simulation.runFor(Duration.ofSeconds(20));
         assertThat(cluster.leader().daemon().auth().entities()).doesNotContainKey(name);
+    }
+
+    @Test
+    void aLayoutMustFitTheDisksAndHostsAndGivesTheIndexItsCopies() {
+        Site site = new Site(1, 9, 4, Layout.forDisks(3), 0, 1, 2);
+        site.readAll();
+        Layout wide = Layout.parse("4+3");
+        assertThatThrownBy(() -> LayoutPlan.of(site.state(), wide)).hasMessageContaining("needs 7 disks");
+        assertThatThrownBy(() -> LayoutPlan.of(site.state(), Layout.parse("copies=2")))
+                .hasMessageContaining("fewer");
+        site.add(4, 5, 6, 8);
+        assertThatThrownBy(() -> LayoutPlan.of(site.state(), wide)).hasMessageContaining("4 with two disks each");
+        site.add(3, 7);
+        for (int step = 0; step < 3; step++) {
+            LayoutPlan.of(site.state(), wide).creation().forEach(site::run);
+        }
+        LayoutPlan plan = LayoutPlan.of(site.state(), wide);
+        plan.beginning().forEach(site::run);
+        assertThat(LayoutPlan.unfinished(site.state())).isPresent();
+        plan.completion().forEach(site::run);
+        site.settle();
+
+        site.requireCompleteMappings();
+        assertThat(Layout.of(site.cluster.osdMap(), site.pool(plan.pool()))).isEqualTo(wide);
+        assertThat(site.pool(GatewayPools.INDEX).size()).isEqualTo(4);
+        assertThat(site.pool(PoolPlan.RBD).size()).isEqualTo(3);
+        assertThat(LayoutPlan.unfinished(site.state())).isEmpty();
+        assertThat(LayoutPlan.hasHad(site.state(), Layout.forDisks(3))).isTrue();
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.command.Json;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.ClusterAccess;
@@ -18,12 +19,17 @@ import java.util.concurrent.CompletableFuture;
 public final class GatewayPools {
     public static final String META = "default.rgw.meta";
     public static final String INDEX = "default.rgw.buckets.index";
+
+    /** The first pool for object data. A migration may have replaced it: see {@link #defaultDataPool}. */
     public static final String DATA = "default.rgw.buckets.data";
 
     static final String CONTROL = "default.rgw.control";
 
     /** The pools that keep the key of the metadata's copy, in case the metadata and control pools are both lost. */
     static final List<String> OF_SPARE_KEYS = List.of(".rgw.root", "default.rgw.log");
+
+    /** The key in the control pool's application metadata that names the default data pool. */
+    private static final String DEFAULT_DATA_KEY = "data_pool";
 
     private static final int FEW_PGS = 8;
     private static final int INDEX_PGS = 16;
@@ -37,7 +43,7 @@ public final class GatewayPools {
     }
 
     /** Returns whether a storage class could have had a pool: it is none of the gateway's pools for metadata. */
-    static boolean mayHoldBlobs(String pool) {
+    public static boolean mayHoldBlobs(String pool) {
         return !List.of(".rgw.root", "default.rgw.log", CONTROL, META, INDEX).contains(pool)
                 && StorageClassPlacement.isValidPool(pool);
     }
@@ -52,6 +58,38 @@ public final class GatewayPools {
             }
         });
         return pgNums;
+    }
+
+    /** Returns the pool of a placement target. */
+    public static String ofPlace(String place) {
+        return StorageClassPlacement.poolOfPlace(place, DATA);
+    }
+
+    /** Returns the pool of the storage classes that have none of their own, for callers without a gateway. */
+    public static String defaultDataPool(OsdMap map) {
+        PgPool control = map.pool(map.poolId(CONTROL));
+        Map<String, String> keys =
+                control == null ? null : control.applications().get("rgw");
+        return keys == null ? DATA : keys.getOrDefault(DEFAULT_DATA_KEY, DATA);
+    }
+
+    /** Publishes {@link StorageClassPlacement#defaultPool} in the OSD map. */
+    public static CompletableFuture<Boolean> publishDefaultDataPool(AsyncRados rados, String pool) {
+        Json set = Json.object()
+                .put("prefix", "osd pool application set")
+                .put("pool", CONTROL)
+                .put("app", "rgw")
+                .put("key", DEFAULT_DATA_KEY)
+                .put("value", pool);
+        return run(rados, set, "the default data pool could not be published: ");
+    }
+
+    /** Gives an existing pool the application rgw if it has none, and the protection that the metadata pool has. */
+    public static CompletableFuture<Void> adopt(AsyncRados rados, OsdMap map, String pool) {
+        PgPool meta = map.pool(map.poolId(META));
+        return create(rados, map, Map.entry(pool, DATA_PGS))
+                .thenCompose(
+                        x -> protect(rados, meta != null && meta.has(PoolFlag.NODELETE) ? List.of(pool) : List.of()));
     }
 
     /** Returns the names of the pools that a gateway creates, with their first numbers of PGs. */
@@ -75,7 +113,8 @@ public final class GatewayPools {
     private static CompletableFuture<Boolean> create(AsyncRados rados, OsdMap map, Map.Entry<String, Integer> pool) {
         String name = pool.getKey();
         PgPool known = map.pool(map.poolId(name));
-        if (known != null && !known.applications().isEmpty()) {
+        boolean isReplaced = name.equals(DATA) && !defaultDataPool(map).equals(DATA);
+        if (known == null ? isReplaced : !known.applications().isEmpty()) {
             return CompletableFuture.completedFuture(false);
         }
         Json enable = Json.object()
@@ -97,7 +136,12 @@ public final class GatewayPools {
 
     /** Sets the flag {@code nodelete} on the pools that the gateway uses. */
     static CompletableFuture<Void> protect(AsyncRados rados) {
-        return AsyncLoop.each(List.of(META, INDEX, DATA, CONTROL), pool -> {
+        return ClusterAccess.latestOsdMap(rados)
+                .thenCompose(map -> protect(rados, List.of(META, INDEX, defaultDataPool(map), CONTROL)));
+    }
+
+    private static CompletableFuture<Void> protect(AsyncRados rados, List<String> pools) {
+        return AsyncLoop.each(pools, pool -> {
             Json set = Json.object()
                     .put("prefix", "osd pool set")
                     .put("pool", pool)

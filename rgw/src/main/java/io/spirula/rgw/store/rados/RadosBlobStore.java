@@ -23,8 +23,16 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Blobs in one pool. The piece with the number N of a blob ID is the object {@code ID.N}. */
-record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<AsyncIoCtx>> pool) implements BlobStore {
+/**
+ * Blobs in one pool. The piece with the number N of a blob ID is the object {@code ID.N}.
+ *
+ * @param fence runs after each write of a piece, and fails if that write must not count
+ */
+record RadosBlobStore(
+        RadosStoreContext context,
+        Supplier<CompletableFuture<AsyncIoCtx>> pool,
+        Supplier<CompletableFuture<Void>> fence)
+        implements BlobStore {
     private static final int PARALLEL_REMOVALS = 16;
     private static final int LISTED_OBJECTS = 1000;
     private static final String FIRST_PIECE = ".0";
@@ -51,7 +59,8 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
         WriteOperation operation = new WriteOperation().writeFull(data);
         attributes.forEach(operation::setXattr);
         // The write may have to be sent again.
-        return BufferRetention.during(data, () -> context.call(() -> operate(object, operation)));
+        return BufferRetention.during(
+                data, () -> context.call(() -> operate(object, operation).thenCompose(x -> fence.get())));
     }
 
     /** Implements {@link StoreRepair#attributes}. */

@@ -2,6 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -18,7 +19,6 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreNameValidator;
@@ -49,8 +49,13 @@ public final class RadosStore implements GatewayStore {
     private final Uuid fsid;
     private final DataBufferPool buffers;
     private final Supplier<OsdMap> osdMap;
-    /** The gateway's own pools, and those of the storage classes that were used so far. */
+    /** The gateway's own pools. */
     private final Map<String, AsyncIoCtx> pools;
+
+    /** The data pools that were used so far, by id, because a new pool can take the name of a deleted one. */
+    private final Map<Long, AsyncIoCtx> dataPools = new HashMap<>();
+
+    private volatile Function<String, CompletableFuture<Void>> fence = pool -> CompletableFuture.allOf();
 
     private final RadosCacheInvalidationChannel notices;
     private final RadosShardOmapStore metaShards;
@@ -122,7 +127,7 @@ public final class RadosStore implements GatewayStore {
             Rados rados, RadosEnvironment environment, RadosStoreSettings settings, DataBufferPool buffers) {
         AsyncRados async = rados.async();
         Map<String, AsyncIoCtx> pools = new HashMap<>();
-        List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX, GatewayPools.DATA, GatewayPools.CONTROL);
+        List<String> names = List.of(GatewayPools.META, GatewayPools.INDEX, GatewayPools.CONTROL);
         Function<String, CompletableFuture<?>> open = name -> async.ioCtx(name)
                 .thenAccept(
                         io -> pools.put(name, io.withTimeout(settings.timeout()).async()));
@@ -235,8 +240,7 @@ public final class RadosStore implements GatewayStore {
 
     @Override
     public boolean isSamePool(String place, String other) {
-        return StorageClassPlacement.poolOfPlace(place, GatewayPools.DATA)
-                .equals(StorageClassPlacement.poolOfPlace(other, GatewayPools.DATA));
+        return GatewayPools.ofPlace(place).equals(GatewayPools.ofPlace(other));
     }
 
     @Override
@@ -245,14 +249,29 @@ public final class RadosStore implements GatewayStore {
     }
 
     private RadosBlobStore blobStore(String place) {
-        return new RadosBlobStore(context, () -> dataPool(StorageClassPlacement.poolOfPlace(place, GatewayPools.DATA)));
+        String pool = GatewayPools.ofPlace(place);
+        return new RadosBlobStore(context, () -> dataPool(pool), () -> fence.apply(pool));
+    }
+
+    @Override
+    public void fenceWrites(Function<String, CompletableFuture<Void>> check) {
+        fence = check;
+    }
+
+    /** Returns the store's client of the cluster. */
+    public AsyncRados client() {
+        return rados;
+    }
+
+    /** Returns the reactor on which the store's futures complete. */
+    public Reactor reactor() {
+        return context.reactor();
     }
 
     @Override
     public void requireSpace(String table, String place) {
         OsdMap map = osdMap.get();
-        for (String name :
-                List.of(GatewayPools.ofTable(table), StorageClassPlacement.poolOfPlace(place, GatewayPools.DATA))) {
+        for (String name : List.of(GatewayPools.ofTable(table), GatewayPools.ofPlace(place))) {
             PgPool pool = map.pool(map.poolId(name));
             if (pool != null && pool.has(PoolFlag.FULL)) {
                 throw new StoreException.Full("the pool '" + name + "' is full");
@@ -262,7 +281,7 @@ public final class RadosStore implements GatewayStore {
 
     /** Opens a pool for blobs when it is first used. The administrator who has defined its storage class creates it. */
     private CompletableFuture<AsyncIoCtx> dataPool(String name) {
-        AsyncIoCtx known = pools.get(name);
+        AsyncIoCtx known = dataPools.get(osdMap.get().poolId(name));
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
@@ -272,8 +291,9 @@ public final class RadosStore implements GatewayStore {
                         ? new RadosBlobStore.MissingPool(name)
                         : RadosErrors.of(error);
             }
-            return pools.computeIfAbsent(
-                    name, x -> io.withTimeout(context.settings().timeout()).async());
+            return dataPools.computeIfAbsent(
+                    io.poolId(),
+                    x -> io.withTimeout(context.settings().timeout()).async());
         });
     }
 

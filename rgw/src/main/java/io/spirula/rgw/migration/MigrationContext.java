@@ -1,0 +1,55 @@
+package io.spirula.rgw.migration;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketRegistry;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.repair.RepairProgress;
+import io.spirula.rgw.store.rados.RadosStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The services that the steps of a migration share. */
+record MigrationContext(GatewayStorageLayer gateway, RadosStore store, RepairProgress progress) {
+    /** Runs an action for each bucket that may have objects, and stops at the first failure. */
+    CompletableFuture<Void> eachBucket(Function<Bucket, CompletableFuture<?>> action) {
+        Function<List<Bucket>, CompletableFuture<?>> visit = page -> AsyncLoop.each(
+                page,
+                bucket -> action.apply(bucket).thenApply(x -> true).exceptionally(BucketRegistry.ifRemoved(false)));
+        BucketRegistry buckets = gateway.buckets();
+        return buckets.orphans()
+                .thenCompose(visit::apply)
+                .thenCompose(x -> AsyncLoop.<Bucket>pages(
+                        last -> buckets.list(last == null ? "" : last.tenant(), last == null ? "" : last.name(), 100),
+                        visit));
+    }
+
+    /** Passes all moves that a plan needs to a visitor, a few at a time. */
+    CompletableFuture<Void> scan(MigrationPlan plan, Function<List<PendingMove>, CompletableFuture<?>> visitor) {
+        return eachBucket(bucket -> new MisplacedDataScan(gateway, bucket, plan, progress, visitor).run())
+                .thenCompose(x -> new MisplacedPackScan(gateway, plan).run(progress, visitor));
+    }
+
+    /**
+     * Repeats a check until it returns an empty text, and reports any other as the reason for the wait. Returns false
+     * if the time is up before.
+     */
+    CompletableFuture<Boolean> await(Duration most, Supplier<CompletableFuture<String>> check) {
+        long startNanos = gateway.clock().nanoTime();
+        return AsyncLoop.retry(attempt -> check.get().thenCompose(reason -> {
+            Duration waited = Duration.ofNanos(gateway.clock().nanoTime() - startNanos);
+            if (reason.isEmpty() || waited.compareTo(most) >= 0) {
+                return completedFuture(AttemptOutcome.done(reason.isEmpty()));
+            }
+            progress.say("waiting for " + reason);
+            Duration pause = Duration.ofSeconds(Math.clamp(waited.toSeconds() / 4, 10, 300));
+            return AsyncLoop.pause(store.reactor(), pause).thenApply(x -> AttemptOutcome.again());
+        }));
+    }
+}

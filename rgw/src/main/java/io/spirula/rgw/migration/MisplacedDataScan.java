@@ -1,0 +1,162 @@
+package io.spirula.rgw.migration;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
+import io.spirula.rgw.gateway.BlobRef;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.UploadedPart;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.repair.BucketIndexRepair;
+import io.spirula.rgw.repair.DoubtfulObject;
+import io.spirula.rgw.repair.DoubtfulObjectMove;
+import io.spirula.rgw.repair.RepairProgress;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.VersionPage;
+import io.spirula.rgw.store.rados.GatewayPools;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads one bucket's index, and finds the data that a plan moves. Doubtful objects and parts come first, because they
+ * may become versions meanwhile.
+ *
+ * @param visitor gets the moves of one page after the other
+ */
+record MisplacedDataScan(
+        GatewayStorageLayer gateway,
+        Bucket bucket,
+        MigrationPlan plan,
+        RepairProgress progress,
+        Function<List<PendingMove>, CompletableFuture<?>> visitor) {
+    private static final int PAGE = 1000;
+    private static final int PARALLEL = 8;
+
+    /** The number of entries whose moves are in memory at a time. One list of parts can take a megabyte. */
+    private static final int BATCH = 64;
+
+    CompletableFuture<Void> run() {
+        Table table = gateway.store().table(bucket.table());
+        return new BucketIndexRepair(gateway, bucket, progress)
+                .eachDoubtful(Bytes.EMPTY, this::visitDoubtful)
+                .thenCompose(x -> ScanPosition.start(TableSection.PART)
+                        .eachPage(table, PAGE, page -> visit(page, part -> ofPart(table, part))))
+                .thenCompose(x -> AsyncLoop.follow(
+                        ScanPosition.start(TableSection.VERSION),
+                        from -> table.scanVersions(from.row(), from.column(), PAGE)
+                                .thenCompose(page -> visit(unseen(page, from), this::ofVersion)
+                                        .thenApply(y -> Optional.ofNullable(page.next())))));
+    }
+
+    private static List<Table.Entry> unseen(VersionPage page, ScanPosition from) {
+        return page.entries().stream().filter(entry -> !from.isAfter(entry)).toList();
+    }
+
+    private CompletableFuture<Void> visit(
+            List<Table.Entry> page, Function<Table.Entry, CompletableFuture<Optional<PendingMove>>> examine) {
+        Iterable<Integer> starts =
+                () -> IntStream.iterate(0, i -> i < page.size(), i -> i + BATCH).iterator();
+        return AsyncLoop.each(starts, start -> {
+            List<Table.Entry> batch = page.subList(start, Math.min(page.size(), start + BATCH));
+            List<PendingMove> moves = new ArrayList<>();
+            progress.advance("index entries read", batch.size());
+            return AsyncLoop.each(
+                            batch,
+                            PARALLEL,
+                            entry -> examine.apply(entry).thenAccept(move -> move.ifPresent(moves::add)))
+                    .thenCompose(x -> visitor.apply(moves));
+        });
+    }
+
+    private CompletableFuture<Optional<PendingMove>> ofVersion(Table.Entry entry) {
+        ObjectVersion version = new Decoder(entry.value()).get(ObjectVersion.CODEC);
+        PackSlot slot = version.content().slot();
+        if (slot != null) {
+            // Listings find the packs of the known source pools.
+            String place = slot.pack().place();
+            return completedFuture(
+                    plan.isMisplaced(version.storageClass(), place) && !plan.isSource(GatewayPools.ofPlace(place))
+                            ? Optional.of(new MisplacedPackScan(gateway, plan)
+                                    .move(bucket.id(), slot.pack(), slot.length(), version.storageClass()))
+                            : Optional.empty());
+        }
+        BucketObjects objects = gateway.objects(bucket);
+        return objects.parts(entry.row(), version)
+                .exceptionallyCompose(
+                        FutureFailures.on(VersionReplacedException.class, () -> completedFuture(List.of())))
+                .thenApply(parts -> ifMisplaced(
+                        "version " + version.id(),
+                        entry.row(),
+                        version.storageClass(),
+                        Stream.concat(
+                                        Stream.ofNullable(version.content().blob()),
+                                        parts.stream().map(UploadedPart::blob))
+                                .toList(),
+                        () -> objects.mover(entry.row()).relocate(version)));
+    }
+
+    private CompletableFuture<Optional<PendingMove>> ofPart(Table table, Table.Entry entry) {
+        UploadedPart part = UploadedPart.CODEC.fromBytes(entry.value());
+        CellAddress cell = new CellAddress(TableSection.PART, entry.column());
+        // The garbage collector removes the parts of an upload that has ended.
+        return table.readAll(
+                        entry.row(),
+                        List.of(MultipartUploads.uploadOfPart(entry.column())),
+                        MultipartUpload.CODEC::fromBytes)
+                .thenApply(found -> found.stream()
+                        .findFirst()
+                        .flatMap(upload -> ifMisplaced(
+                                "upload " + upload.id(),
+                                entry.row(),
+                                upload.storageClass(),
+                                List.of(part.blob()),
+                                () -> gateway.objects(bucket)
+                                        .mover(entry.row())
+                                        .relocatePart(cell, entry.value(), upload.storageClass()))));
+    }
+
+    private CompletableFuture<?> visitDoubtful(DoubtfulObject doubt) {
+        if (doubt.blobs().stream().noneMatch(blob -> plan.retired().contains(GatewayPools.ofPlace(blob.place())))) {
+            return CompletableFuture.allOf();
+        }
+        return DoubtfulObjectMove.of(gateway.backtraces().orElseThrow(), doubt).thenCompose(move -> {
+            String name = name("doubtful", doubt.key());
+            if (!move.isPossible()) {
+                throw new StoreException(name + " cannot move: restore or delete it with 'radosgw-admin bucket check'");
+            }
+            return visitor.apply(List.of(new PendingMove(
+                    name, doubt.blobs(), plan.poolOf(move.storageClass()), () -> move.run(gateway.objects(bucket)))));
+        });
+    }
+
+    private Optional<PendingMove> ifMisplaced(
+            String kind, Bytes key, String storageClass, List<BlobRef> blobs, Supplier<CompletableFuture<?>> start) {
+        return blobs.stream().anyMatch(blob -> plan.isMisplaced(storageClass, blob.place()))
+                ? Optional.of(new PendingMove(name(kind, key), blobs, plan.poolOf(storageClass), start))
+                : Optional.empty();
+    }
+
+    private String name(String kind, Bytes key) {
+        return bucket.qualifiedName() + "/" + UriEncoding.encodePath(key.utf8()) + " (" + kind + ")";
+    }
+}

@@ -1,0 +1,154 @@
+package io.spirula.rgw.migration;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
+import io.spirula.common.format.NumberFormats;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.store.StoreException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Runs moves as fast as their pools have room, and reports the progress. */
+final class MoveRunner {
+    private static final int PARALLEL = 8;
+    private static final int MOST_NAMED = 100;
+
+    /** The time between two progress reports, and between two readings of the free space. */
+    private static final long INTERVAL_NANOS = Duration.ofSeconds(4).toNanos();
+
+    /** The time that OSDs get to free and report the space of removed data. */
+    private static final Duration RELEASE = Duration.ofMinutes(5);
+
+    /** The outcomes of one pass over all buckets. */
+    static final class Outcomes {
+        long moved;
+        long changed;
+        long damaged;
+    }
+
+    private final MigrationContext context;
+    private final Clock clock;
+    private final long totalBytes;
+    private long movedBytes;
+    private long reportedNanos;
+    private @Nullable ClusterSpace space;
+    private long readNanos;
+
+    /** The bytes by pool since the last reading of the free space, which the next one may not show yet. */
+    private final Map<String, Long> recentBytes = new TreeMap<>();
+
+    MoveRunner(MigrationContext context, long totalBytes) {
+        this.context = context;
+        this.totalBytes = totalBytes;
+        clock = context.gateway().clock();
+        reportedNanos = clock.nanoTime();
+    }
+
+    /** Moves all misplaced data that one scan finds. */
+    CompletableFuture<Outcomes> pass(MigrationPlan plan) {
+        Outcomes outcomes = new Outcomes();
+        return context.scan(plan, moves -> {
+                    Queue<PendingMove> left = new ArrayDeque<>(moves);
+                    return AsyncLoop.whileTrue(() -> left.isEmpty()
+                            ? completedFuture(false)
+                            : admit(plan, left)
+                                    .thenCompose(batch -> AsyncLoop.each(batch, PARALLEL, move -> run(move, outcomes)))
+                                    .thenApply(x -> true));
+                })
+                .thenApply(x -> {
+                    if (outcomes.moved > 0) {
+                        report();
+                    }
+                    return outcomes;
+                });
+    }
+
+    /** Takes as many moves as have room. Waits for the collection of moved data until the first one has. */
+    private CompletableFuture<List<PendingMove>> admit(MigrationPlan plan, Queue<PendingMove> left) {
+        List<PendingMove> batch = new ArrayList<>();
+        PendingMove first = left.element();
+        GatewayStorageLayer gateway = context.gateway();
+        return context.await(
+                        gateway.garbageDelay().plus(RELEASE),
+                        () -> space(plan).thenCompose(free -> {
+                            while (!left.isEmpty()
+                                    && left.element().bytes()
+                                            <= free.room(left.element().pool())) {
+                                PendingMove move = left.remove();
+                                free.add(move.pool(), move.bytes());
+                                recentBytes.merge(move.pool(), move.bytes(), Long::sum);
+                                batch.add(move);
+                            }
+                            return batch.isEmpty()
+                                    ? gateway.garbageCollector()
+                                            .collect(false)
+                                            .thenApply(x -> "the space of moved data")
+                                    : completedFuture("");
+                        }))
+                .thenApply(hasRoom -> {
+                    if (!hasRoom) {
+                        throw new StoreException.Full("the pool '" + first.pool() + "' has no room for " + first.name()
+                                + ": add disks, or delete data");
+                    }
+                    return batch;
+                });
+    }
+
+    private CompletableFuture<ClusterSpace> space(MigrationPlan plan) {
+        if (space != null && clock.nanoTime() - readNanos < INTERVAL_NANOS) {
+            return completedFuture(space);
+        }
+        return plan.requireStored(context.gateway())
+                .thenCompose(x -> ClusterSpace.read(context.store().client()))
+                .thenApply(read -> {
+                    recentBytes.forEach(read::add);
+                    recentBytes.clear();
+                    space = read;
+                    readNanos = clock.nanoTime();
+                    return read;
+                });
+    }
+
+    private CompletableFuture<Void> run(PendingMove move, Outcomes outcomes) {
+        return move.start()
+                .get()
+                .thenRun(() -> {
+                    outcomes.moved++;
+                    movedBytes += move.bytes();
+                    if (clock.nanoTime() - reportedNanos >= INTERVAL_NANOS) {
+                        report();
+                    }
+                })
+                .exceptionallyCompose(error -> {
+                    Throwable cause = Futures.cause(error);
+                    if (cause instanceof S3Exception || cause instanceof VersionReplacedException) {
+                        outcomes.changed++;
+                    } else if (!(cause instanceof StoreException.Damaged)) {
+                        return CompletableFuture.failedFuture(cause);
+                    } else if (outcomes.damaged++ < MOST_NAMED) {
+                        context.progress().say("skipping " + move.name() + ": " + cause.getMessage());
+                    }
+                    return CompletableFuture.allOf();
+                });
+    }
+
+    private void report() {
+        reportedNanos = clock.nanoTime();
+        long total = Math.max(1, Math.max(totalBytes, movedBytes));
+        context.progress()
+                .say("moved " + NumberFormats.bytes(movedBytes) + " of " + NumberFormats.bytes(total) + " ("
+                        + 100 * movedBytes / total + " %)");
+    }
+}
