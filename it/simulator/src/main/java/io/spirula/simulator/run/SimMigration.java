@@ -134,7 +134,7 @@ final class SimMigration {
                 .thenCompose(io -> GatewayWorkload.names(io.async(), ObjectCursor.START, new ArrayList<>()))
                 .thenCompose(names -> {
                     if (!names.isEmpty()) {
-                        throw new SimulationFailure("the old pool " + otherPool() + " still has " + names);
+                        throw new SimulationFailure("pool " + otherPool() + " has " + names + " instead of nothing");
                     }
                     return AsyncLoop.each(
                             work.sessions, session -> session.gateway().refreshPlacement());

@@ -38,6 +38,6 @@ class GatewaySimulationTest {
     @Test
     void dataMovesFromThreeCopiesToAnErasureCode() {
         RunSettings settings = SETTINGS.with("--osds", "4").with("--migrations", "1");
-        assertThat(SimulatorTest.run(1, settings).operations()).isPositive();
+        assertThat(SimulatorTest.run(2, settings).operations()).isPositive();
     }
 }
