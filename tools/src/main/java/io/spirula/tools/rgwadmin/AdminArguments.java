@@ -65,9 +65,6 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
         if (values.containsKey("secret-key") && values.containsKey("gen-secret")) {
             throw AdminCommandFailed.invalid("ERROR: key parameter conflict, --secret & --gen-secret");
         }
-        if (values.containsKey("dry-run") && !words.equals(List.of("zone", "placement", "migrate"))) {
-            throw AdminCommandFailed.invalid("ERROR: invalid flag --dry-run"); // The command would run nevertheless.
-        }
         return new AdminArguments(words, new AdminParameters(values));
     }
 

@@ -147,6 +147,10 @@ public final class RadosgwAdmin {
                 throw new AdminCommandFailed(1, "unrecognized format: " + format);
             }
             AdminSubcommand command = find(arguments.words());
+            if (arguments.parameters().has("dry-run")
+                    && !String.join(" ", arguments.words()).equals("zone placement migrate")) {
+                throw AdminCommandFailed.invalid("ERROR: invalid flag --dry-run"); // The command would ignore it.
+            }
             Consumer<ClusterStoreCommands> onStore = ClusterStoreCommands.ALL.get(String.join(" ", arguments.words()));
             if (onStore != null && !arguments.parameters().has("standalone")) {
                 openCluster(
