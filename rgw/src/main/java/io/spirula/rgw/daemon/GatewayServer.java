@@ -125,7 +125,7 @@ public final class GatewayServer implements AutoCloseable {
             repeat(
                     "collect garbage",
                     settings.garbagePeriod(),
-                    () -> gateway.garbageCollector().collect(false));
+                    () -> gateway.garbageCollector().collectKnown());
         }
         repeat(
                 "keep the data of downloads",

@@ -13,6 +13,7 @@ import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
@@ -307,11 +308,29 @@ public final class BucketRegistry {
         return store.table(bucket.table()).counters().thenApply(StorageUsage::of);
     }
 
+    /** Returns a bucket's {@linkplain Summarized recent} usage, or none if its index cannot tell. */
+    public CompletableFuture<StorageUsage> recentUsage(Bucket bucket) {
+        return usageIfKnown(store.table(bucket.table()).recentCounters().thenApply(Summarized::value));
+    }
+
     /**
-     * Returns a bucket's usage, or none if its index is missing or damaged, which must not fail uploads of other keys.
+     * Returns a bucket's recent usage, including all changes of this gateway.
+     *
+     * @param flush calls {@link Table#flushSummary} for the named table on all reactors
      */
-    public CompletableFuture<StorageUsage> usageIfKnown(Bucket bucket) {
-        return usage(bucket)
+    CompletableFuture<StorageUsage> usageForQuota(Bucket bucket, Function<String, CompletableFuture<Void>> flush) {
+        Table index = store.table(bucket.table());
+        return usageIfKnown(index.recentCounters()
+                .thenCompose(first -> first.isExact()
+                        ? CompletableFuture.completedFuture(first.value())
+                        : flush.apply(bucket.table())
+                                .thenCompose(x -> index.recentCounters())
+                                .thenApply(Summarized::value)));
+    }
+
+    /** Counts a missing or damaged index as empty, because it must not fail uploads of other keys. */
+    private static CompletableFuture<StorageUsage> usageIfKnown(CompletableFuture<Map<String, Long>> counters) {
+        return counters.thenApply(StorageUsage::of)
                 .exceptionallyCompose(FutureFailures.on(
                         StoreException.Damaged.class, () -> CompletableFuture.completedFuture(StorageUsage.NONE)))
                 .exceptionally(ifRemoved(StorageUsage.NONE));
@@ -319,9 +338,13 @@ public final class BucketRegistry {
 
     /** Returns the total usage of a user's buckets. Reads the counters of several buckets in parallel. */
     public CompletableFuture<StorageUsage> usage(User user) {
+        return usage(user, bucket -> usageIfKnown(store.table(bucket.table()).counters()));
+    }
+
+    CompletableFuture<StorageUsage> usage(User user, Function<Bucket, CompletableFuture<StorageUsage>> ofBucket) {
         StorageUsage.Sum sum = new StorageUsage.Sum();
         Function<Bucket, CompletableFuture<?>> add =
-                bucket -> usageIfKnown(bucket).thenAccept(sum::add);
+                bucket -> ofBucket.apply(bucket).thenAccept(sum::add);
         return AsyncLoop.<Bucket>pages(
                         last -> ownedBuckets(user, last == null ? "" : last.name(), PARALLEL_READS),
                         page -> AsyncLoop.inBatches(page.iterator(), PARALLEL_READS, add))

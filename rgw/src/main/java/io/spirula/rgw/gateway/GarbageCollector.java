@@ -19,6 +19,7 @@ import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.IntactShardScan;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.SparseScanTable;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
@@ -69,10 +70,26 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
 
     /** Collects the garbage of all buckets. If that fails for some of it, the rest is collected nevertheless. */
     public CompletableFuture<Result> collect(boolean evenIfNotDue) {
-        Instant due = evenIfNotDue ? Instant.MAX : clock.now();
+        return collect(evenIfNotDue ? Instant.MAX : clock.now(), bucket -> store.table(bucket.table()));
+    }
+
+    /** Collects the garbage that is due, but reads only the shards that are known to list some. */
+    public CompletableFuture<Result> collectKnown() {
+        return collect(clock.now(), bucket -> {
+            Table table = store.table(bucket.table());
+            try {
+                store.requireSpace(bucket.table(), "STANDARD");
+                return new SparseScanTable(table);
+            } catch (StoreException.Full e) { // The summary may have had no space for the latest deletions.
+                return table;
+            }
+        });
+    }
+
+    private CompletableFuture<Result> collect(Instant due, Function<Bucket, Table> tables) {
         BlobCounts tally = new BlobCounts();
         CompletableFuture<Void> existing = buckets.each(bucket -> {
-            IntactShardScan scan = new IntactShardScan(store, bucket.table());
+            IntactShardScan scan = new IntactShardScan(store, bucket.table(), tables.apply(bucket));
             return inAnyCase(
                             discardLateParts(scan),
                             () -> collect(bucket, scan, due, false).thenAccept(tally::add))

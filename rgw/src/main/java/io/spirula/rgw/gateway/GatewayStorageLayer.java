@@ -2,6 +2,7 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
 import io.spirula.common.store.CacheCounters;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.stream.ReactorLink;
@@ -31,6 +32,7 @@ import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 import io.spirula.rgw.usage.UsageLog;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -114,7 +116,10 @@ public final class GatewayStorageLayer {
     private final GatewayStorageLayer main;
 
     private final ReactorLink toMain;
-    private final List<GatewayStore> otherDrivers = new CopyOnWriteArrayList<>();
+    private final List<OtherDriver> otherDrivers = new CopyOnWriteArrayList<>();
+
+    /** The driver of a further reactor, with the link from the main reactor to it. */
+    private record OtherDriver(GatewayStore store, ReactorLink link) {}
 
     private GatewayStorageLayer(
             GatewayStore store,
@@ -170,6 +175,7 @@ public final class GatewayStorageLayer {
                 : new QuotaEnforcer(
                         users,
                         buckets,
+                        bucket -> buckets.usageForQuota(bucket, this::flushSummary),
                         clock,
                         Quota.of(global.get(Quota.OF_USER)),
                         Quota.of(global.get(Quota.OF_BUCKET)));
@@ -240,7 +246,7 @@ public final class GatewayStorageLayer {
      * @param link the link from that reactor to this one
      */
     public GatewayStorageLayer onReactor(GatewayStore driver, RandomGenerator random, ReactorLink link) {
-        otherDrivers.add(driver);
+        otherDrivers.add(new OtherDriver(driver, link.reversed()));
         var lease = new PlacementLease(placementLease, () -> readPlacement(driver));
         return new GatewayStorageLayer(driver, clock, random, garbageDelay, encryption, global, lease, this, link);
     }
@@ -393,7 +399,7 @@ public final class GatewayStorageLayer {
         return background().failures()
                 + store.backgroundFailures()
                 + otherDrivers.stream()
-                        .mapToLong(GatewayStore::backgroundFailures)
+                        .mapToLong(other -> other.store.backgroundFailures())
                         .sum();
     }
 
@@ -403,6 +409,14 @@ public final class GatewayStorageLayer {
 
     public UsageLog usageLog() {
         return usageLog;
+    }
+
+    private CompletableFuture<Void> flushSummary(String table) {
+        List<CompletableFuture<Void>> flushes =
+                new ArrayList<>(List.of(store.table(table).flushSummary()));
+        otherDrivers.forEach(other ->
+                flushes.add(other.link.call(() -> other.store.table(table).flushSummary())));
+        return Futures.all(flushes);
     }
 
     public QuotaEnforcer quotas() {

@@ -211,6 +211,7 @@ public final class MultipartUploads {
                 within ? range.after() : range.start(),
                 within ? Bytes.of(range.afterVersion() + "\0") : Bytes.EMPTY,
                 range.max() + 1);
+        scan.endWith(ObjectListing.successor(range.prefix()));
         return AsyncLoop.iterate(
                 ListCursor.START,
                 at -> scan.peek().thenApply(entry -> {

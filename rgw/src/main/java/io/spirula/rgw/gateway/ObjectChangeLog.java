@@ -33,15 +33,27 @@ public record ObjectChangeLog(Table table) {
         change.put(cell(name), value);
     }
 
-    /** Returns up to {@code max} records that follow the one with this key and name. */
+    /** Returns up to {@code max} records that follow the one with this key and name. New ones may be missing. */
     public CompletableFuture<Page> list(Bytes key, String name, int max) {
-        Bytes column = name.isEmpty() ? Bytes.EMPTY : Bytes.concat(List.of(Bytes.of(name), AFTER));
-        return table.scan(TableSection.LOG, key, column, max)
-                .thenApply(page -> new Page(
-                        page.entries().stream()
-                                .map(e -> new Entry(e.row(), e.column().utf8(), e.value()))
-                                .toList(),
-                        page.more()));
+        return table.scanSparse(new ScanPosition(TableSection.LOG, key, after(name)), max)
+                .thenApply(found -> records(found.value()));
+    }
+
+    /** Returns up to {@code max} records of one key that follow the one with this name. */
+    public CompletableFuture<Page> listOfKey(Bytes key, String name, int max) {
+        return table.scanUpTo(TableSection.LOG, key, after(name), key, max).thenApply(ObjectChangeLog::records);
+    }
+
+    private static Bytes after(String name) {
+        return name.isEmpty() ? Bytes.EMPTY : Bytes.concat(List.of(Bytes.of(name), AFTER));
+    }
+
+    private static Page records(Table.Page page) {
+        return new Page(
+                page.entries().stream()
+                        .map(e -> new Entry(e.row(), e.column().utf8(), e.value()))
+                        .toList(),
+                page.more());
     }
 
     /** Returns whether the log has an undelivered event. */

@@ -8,6 +8,7 @@ import io.spirula.rgw.gateway.Quota.UsageAmount;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class QuotaEnforcer {
 
     private final UserRegistry users;
     private final BucketRegistry buckets;
+    private final Function<Bucket, CompletableFuture<StorageUsage>> usage;
     private final Clock clock;
     /** The quotas of users and buckets that have none of their own. */
     private final Quota defaultOfUsers;
@@ -42,17 +44,24 @@ public final class QuotaEnforcer {
         this.buckets = buckets;
         this.counting = counting;
         this.main = main;
+        usage = counting.usage;
         clock = counting.clock;
         defaultOfUsers = counting.defaultOfUsers;
         defaultOfBuckets = counting.defaultOfBuckets;
     }
 
     QuotaEnforcer(
-            UserRegistry users, BucketRegistry buckets, Clock clock, Quota defaultOfUsers, Quota defaultOfBuckets) {
+            UserRegistry users,
+            BucketRegistry buckets,
+            Function<Bucket, CompletableFuture<StorageUsage>> usage,
+            Clock clock,
+            Quota defaultOfUsers,
+            Quota defaultOfBuckets) {
         counting = this;
         main = ReactorLink.NONE;
         this.users = users;
         this.buckets = buckets;
+        this.usage = usage;
         this.clock = clock;
         this.defaultOfUsers = defaultOfUsers;
         this.defaultOfBuckets = defaultOfBuckets;
@@ -159,12 +168,12 @@ public final class QuotaEnforcer {
     private QuotaUsageCache consumption(Bucket bucket) {
         return consumptions.computeIfAbsent("bucket " + bucket.id(), x -> {
             Bucket brief = bucket.withOnly();
-            return new QuotaUsageCache(clock, () -> buckets.usageIfKnown(brief));
+            return new QuotaUsageCache(clock, () -> usage.apply(brief));
         });
     }
 
     private QuotaUsageCache consumption(User user) {
         return consumptions.computeIfAbsent(
-                "user " + user.id(), x -> new QuotaUsageCache(clock, () -> buckets.usage(user)));
+                "user " + user.id(), x -> new QuotaUsageCache(clock, () -> buckets.usage(user, usage)));
     }
 }

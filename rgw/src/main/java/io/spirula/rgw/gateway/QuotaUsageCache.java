@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * taken into account.
  */
 final class QuotaUsageCache {
-    private static final long PERIOD_NS = Duration.ofSeconds(5).toNanos();
+    /** Together with the second by which the summary of a large bucket lags, this makes the documented 5 s. */
+    private static final long PERIOD_NS = Duration.ofSeconds(4).toNanos();
     /**
      * Cached usage stays valid for this multiple of the time that reading it took. This bounds the load that users with
      * many buckets cause.

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Checks and repairs the index of one bucket while gateways serve. Each step can be repeated after an interruption. On
@@ -104,6 +105,11 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
      * all shards. A difference must show twice, because a concurrent {@link #recount} can feign one.
      */
     public CompletableFuture<Boolean> findLostEntries() {
+        return findLostEntries(() -> CompletableFuture.allOf().thenRun(this::shardCounted));
+    }
+
+    /** Looks for lost entries, and waits for the future of {@code afterShard} between two shards. */
+    CompletableFuture<Boolean> findLostEntries(Supplier<CompletableFuture<?>> afterShard) {
         return ifSupported(
                 false,
                 store -> AsyncLoop.all(
@@ -113,7 +119,7 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
                                         bucket.table(),
                                         StorageUsage.COUNTERS,
                                         StorageUsage.amountsOfEntries(),
-                                        this::shardCounted)));
+                                        afterShard)));
     }
 
     /** Tells all gateways that the index has lost entries, until the next {@link #recount}. */

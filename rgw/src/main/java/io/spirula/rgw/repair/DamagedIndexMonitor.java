@@ -1,25 +1,32 @@
 package io.spirula.rgw.repair;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the list of buckets with a damaged index, for the health check BUCKET_INDEX_DAMAGED. It learns of them from
- * failed requests, from a sweep over all buckets that reads the state of each shard, and from a daily one that compares
- * each index with its counters. Runs on the gateway's reactor.
+ * failed requests, from a sweep over all buckets that checks some shards of each in turn, and from a daily one that
+ * compares each index with its counters. Runs on the gateway's reactor.
  */
 public final class DamagedIndexMonitor {
     /** The maximum number of buckets that are reported. Later sweeps find the others when these are repaired. */
@@ -31,21 +38,30 @@ public final class DamagedIndexMonitor {
     private static final Duration FIRST_COUNT = Duration.ofHours(1);
     private static final Duration COUNT_PAUSE = Duration.ofDays(1);
 
+    /** The number of a bucket's shards that are counted without a pause. */
+    private static final int BURST_SHARDS = 64;
+
+    private static final Duration BURST_PAUSE = Duration.ofMinutes(10);
+
     /** The minimum ratio of the pause after a task to the task's duration, which bounds the load of large stores. */
     private static final int IDLE_FACTOR = 20;
 
     /**
      * A bucket to check.
      *
+     * @param row a row of the shard to check
      * @param deep whether a request has found a shard unreadable, which may show only in some of its entries
      */
-    private record Suspect(Bucket bucket, boolean deep) {}
+    private record Suspect(Bucket bucket, Bytes row, boolean deep) {}
 
     private final GatewayStorageLayer gateway;
     private final StoreRepair driver;
     private final Reactor reactor;
     private final Map<String, Suspect> suspects = new TreeMap<>();
     private final Map<String, Suspect> damaged = new TreeMap<>();
+
+    /** The ids of the buckets whose count is in progress. */
+    private final Set<String> counting = new HashSet<>();
 
     public DamagedIndexMonitor(GatewayStorageLayer gateway, StoreRepair driver, Reactor reactor) {
         this.gateway = gateway;
@@ -63,7 +79,7 @@ public final class DamagedIndexMonitor {
                     () -> gateway.buckets()
                             .each(bucket -> damaged.containsKey(bucket.id())
                                     ? CompletableFuture.allOf()
-                                    : check(new Suspect(bucket.withOnly(), false))));
+                                    : scrub(bucket.withOnly())));
             repeat("check damaged bucket indexes", RECHECK_PAUSE, this::recheck);
             // Gateways that have started together must not block a busy shard one right after the other.
             long spread = Math.floorMod(gateway.uniqueName().hashCode(), FIRST_COUNT.toSeconds());
@@ -76,13 +92,36 @@ public final class DamagedIndexMonitor {
     /** Reports each index that has lost entries to all gateways, whose next sweeps then find it. */
     public CompletableFuture<Void> countAll() {
         return gateway.buckets()
-                .each(bucket -> damaged.containsKey(bucket.id())
-                        ? CompletableFuture.completedFuture(false)
-                        : repair(bucket)
-                                .findLostEntries()
+                .each(bucket -> damaged.containsKey(bucket.id()) || !counting.add(bucket.id())
+                        ? CompletableFuture.allOf()
+                        : count(bucket.withOnly()));
+    }
+
+    /** Counts an index. Completes at the end or at the first pause, so that a large bucket delays no other one. */
+    private CompletableFuture<Boolean> count(Bucket bucket) {
+        CompletableFuture<Boolean> yielded = new CompletableFuture<>();
+        Iterator<Integer> counted = Stream.iterate(1, number -> number + 1).iterator();
+        Supplier<CompletableFuture<?>> pace = () -> {
+            if (counted.next() % BURST_SHARDS != 0) {
+                return CompletableFuture.allOf();
+            }
+            yielded.complete(true);
+            return AsyncLoop.pause(reactor, BURST_PAUSE);
+        };
+        gateway.background()
+                .start(
+                        "count the entries of the index of bucket " + bucket.name(),
+                        () -> repair(bucket)
+                                .findLostEntries(pace)
                                 .thenCompose(found -> found
                                         ? repair(bucket).reportLostEntries()
-                                        : CompletableFuture.completedFuture(false)));
+                                        : CompletableFuture.completedFuture(false))
+                                .exceptionally(BucketRegistry.ifRemoved(false)),
+                        () -> {
+                            counting.remove(bucket.id());
+                            yielded.complete(true);
+                        });
+        return yielded;
     }
 
     private BucketIndexRepair repair(Bucket bucket) {
@@ -96,7 +135,10 @@ public final class DamagedIndexMonitor {
 
     private void suspect(Bucket bucket, StoreException error) {
         if (suspects.size() < MAX_BUCKETS && !damaged.containsKey(bucket.id())) {
-            suspects.put(bucket.id(), new Suspect(bucket.withOnly(), error instanceof StoreException.Damaged));
+            Suspect suspect = error instanceof StoreException.Damaged damage
+                    ? new Suspect(bucket.withOnly(), damage.row(), true)
+                    : new Suspect(bucket.withOnly(), Bytes.EMPTY, false);
+            suspects.merge(bucket.id(), suspect, (old, next) -> old.deep && next.row.isEmpty() ? old : next);
         }
     }
 
@@ -118,17 +160,39 @@ public final class DamagedIndexMonitor {
                 due.values(), suspect -> gateway.background().run("check a bucket index", () -> check(suspect)));
     }
 
+    private CompletableFuture<Void> scrub(Bucket bucket) {
+        return driver.scrubNextShards(bucket.table())
+                .thenCompose(row -> orLostEntries(bucket, row.isPresent())
+                        .thenCompose(found -> found
+                                ? report(new Suspect(bucket, row.orElse(Bytes.EMPTY), false), true)
+                                : CompletableFuture.allOf()));
+    }
+
     private CompletableFuture<Void> check(Suspect suspect) {
         Bucket bucket = suspect.bucket;
-        return driver.isDamaged(bucket.table(), false)
-                .thenCompose(found -> found || !suspect.deep
+        return driver.isDamagedAt(bucket.table(), suspect.row, suspect.deep)
+                .thenCompose(found -> orLostEntries(bucket, found))
+                // The report ends only when the other shards are intact, too.
+                .thenCompose(found -> found || !damaged.containsKey(bucket.id())
                         ? CompletableFuture.completedFuture(found)
-                        : driver.isDamaged(bucket.table(), true))
-                .thenCompose(found -> found
-                        ? CompletableFuture.completedFuture(true)
-                        : repair(bucket).hasReportOfLostEntries())
-                // The index of a bucket that was deleted meanwhile is missing, too.
-                .thenCompose(found -> found
+                        : driver.isDamaged(bucket.table(), false))
+                .thenCompose(found -> report(suspect, found));
+    }
+
+    private CompletableFuture<Boolean> orLostEntries(Bucket bucket, boolean hasDamagedShard) {
+        return hasDamagedShard
+                ? CompletableFuture.completedFuture(true)
+                : repair(bucket)
+                        .hasReportOfLostEntries()
+                        // The shard that would hold the report may be damaged itself.
+                        .exceptionallyCompose(FutureFailures.on(
+                                StoreException.Damaged.class, () -> CompletableFuture.completedFuture(true)));
+    }
+
+    private CompletableFuture<Void> report(Suspect suspect, boolean found) {
+        Bucket bucket = suspect.bucket;
+        // The index of a bucket that was deleted meanwhile is missing, too.
+        return (found
                         ? gateway.buckets().findAgain(bucket).thenApply(Objects::nonNull)
                         : CompletableFuture.completedFuture(false))
                 .thenAccept(isDamaged -> {

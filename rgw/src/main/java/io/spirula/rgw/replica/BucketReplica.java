@@ -16,6 +16,7 @@ import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
@@ -206,11 +207,18 @@ public final class BucketReplica implements MultisiteCallbacks.SyncLogWriter {
         return page(from, SyncLogEntry::of);
     }
 
+    /** Returns a page of the sync log like {@link #marks}, but reads only the shards that are known to have entries. */
+    public CompletableFuture<Summarized<IndexSectionPage<SyncLogEntry>>> knownMarks(ScanPosition from) {
+        return table.scanSparse(from, PAGE).thenApply(found -> found.map(page -> decode(from, page, SyncLogEntry::of)));
+    }
+
     private <T> CompletableFuture<IndexSectionPage<T>> page(ScanPosition from, Function<Table.Entry, T> decode) {
-        return from.scan(table, PAGE)
-                .thenApply(page -> page.limitedTo(PAGE_BYTES))
-                .thenApply(page -> new IndexSectionPage<>(
-                        page.entries().stream().map(decode).toList(), from.after(page)));
+        return from.scan(table, PAGE).thenApply(page -> decode(from, page, decode));
+    }
+
+    private static <T> IndexSectionPage<T> decode(ScanPosition from, Table.Page read, Function<Table.Entry, T> decode) {
+        Table.Page page = read.limitedTo(PAGE_BYTES);
+        return new IndexSectionPage<>(page.entries().stream().map(decode).toList(), from.after(page));
     }
 
     /** Returns whether the bucket index has any entry of one kind, such as a current version or a sync log entry. */

@@ -40,4 +40,19 @@ public interface ForwardingTable extends Table {
     default CompletableFuture<Map<String, Long>> counters() {
         return table().counters();
     }
+
+    @Override
+    default CompletableFuture<Summarized<Map<String, Long>>> recentCounters() {
+        return table().recentCounters();
+    }
+
+    @Override
+    default CompletableFuture<Summarized<Page>> scanSparse(ScanPosition from, int max) {
+        return table().scanSparse(from, max);
+    }
+
+    @Override
+    default CompletableFuture<Void> flushSummary() {
+        return table().flushSummary();
+    }
 }

@@ -23,9 +23,14 @@ public final class IntactShardScan {
     private boolean hasSkipped;
 
     public IntactShardScan(GatewayStore store, String name) {
+        this(store, name, store.table(name));
+    }
+
+    /** Creates a scan that reads through a view of the table. */
+    public IntactShardScan(GatewayStore store, String name, Table table) {
         this.store = store;
         this.name = name;
-        table = store.table(name);
+        this.table = table;
     }
 
     public Table table() {

@@ -27,6 +27,7 @@ public final class SectionScanner {
     private int next;
     private int nextSize;
     private long readBytes;
+    private @Nullable Bytes lastRow;
 
     public SectionScanner(Table table, TableSection section, Bytes fromRow, int pageSize) {
         this(table, section, fromRow, Bytes.EMPTY, pageSize);
@@ -50,7 +51,9 @@ public final class SectionScanner {
         }
         int size = nextSize;
         nextSize = Math.min(pageSize, size * AFTER_SEEK);
-        return table.scan(section, fromRow, fromColumn, size)
+        return (lastRow == null
+                        ? table.scan(section, fromRow, fromColumn, size)
+                        : table.scanUpTo(section, fromRow, fromColumn, lastRow, size))
                 .thenApply(this::detach)
                 .thenCompose(read -> {
                     page = read;
@@ -104,5 +107,10 @@ public final class SectionScanner {
             fromColumn = Bytes.EMPTY;
             nextSize = Math.min(pageSize, AFTER_SEEK);
         }
+    }
+
+    /** Ends the scan with a row, so that the rest of the table is not searched. */
+    public void endWith(Bytes row) {
+        lastRow = row;
     }
 }

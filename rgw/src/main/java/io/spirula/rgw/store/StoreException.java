@@ -1,5 +1,7 @@
 package io.spirula.rgw.store;
 
+import io.spirula.common.encoding.Bytes;
+
 /** A storage driver's failure, such as a cluster that does not answer or a full disk. */
 public class StoreException extends RuntimeException {
     public StoreException(String message) {
@@ -19,8 +21,20 @@ public class StoreException extends RuntimeException {
 
     /** Stored data that must exist is lost or cannot be read, such as a shard of a table. Retrying does not help. */
     public static final class Damaged extends StoreException {
+        private final byte[] row;
+
         public Damaged(String message) {
+            this(message, Bytes.EMPTY);
+        }
+
+        public Damaged(String message, Bytes row) {
             super(message);
+            this.row = row.toArray();
+        }
+
+        /** Returns a row of the damaged shard. It is empty for a table's first shard, and for other data. */
+        public Bytes row() {
+            return Bytes.wrap(row);
         }
     }
 

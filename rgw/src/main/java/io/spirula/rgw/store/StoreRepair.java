@@ -4,9 +4,11 @@ import io.spirula.common.encoding.Bytes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,15 @@ public interface StoreRepair {
      */
     CompletableFuture<Boolean> isDamaged(String table, boolean deep);
 
+    /** Returns whether the shard of one row is damaged, like {@link #isDamaged}. */
+    CompletableFuture<Boolean> isDamagedAt(String table, Bytes row, boolean deep);
+
+    /**
+     * Checks a bounded number of a table's shards, behind those that any gateway has checked last, and corrects the
+     * table's summary of them. Returns a row of a damaged shard, if there is one among them.
+     */
+    CompletableFuture<Optional<Bytes>> scrubNextShards(String table);
+
     /** Reads all entries of a table that should exist, and returns its damaged ranges in order. */
     CompletableFuture<List<DamagedRange>> findDamage(String table, Runnable afterShard);
 
@@ -107,12 +118,13 @@ public interface StoreRepair {
      * Writes to a shard wait only if it must be counted again because it has changed meanwhile.
      *
      * @param amounts as for {@link #recount}
+     * @param afterShard sets the pace: the next shard waits for its future
      */
     CompletableFuture<Boolean> isMiscounted(
             String table,
             Set<String> counters,
             Map<TableSection, Function<Bytes, Map<String, Long>>> amounts,
-            Runnable afterShard);
+            Supplier<CompletableFuture<?>> afterShard);
 
     /** Returns the placement targets that may hold blobs, one for each pool, given the defined storage classes. */
     List<String> places(StorageClassPlacement placement);

@@ -145,6 +145,24 @@ public interface Table {
      */
     CompletableFuture<Boolean> seal(TableSection section);
 
-    /** Returns the table's counters: the sums of all amounts that changes have added. */
+    /** Returns the table's counters: the sums of all amounts that changes have added. Reads all shards. */
     CompletableFuture<Map<String, Long>> counters();
+
+    /** Returns the counters at a cost that does not depend on the table's size. */
+    default CompletableFuture<Summarized<Map<String, Long>>> recentCounters() {
+        return counters().thenApply(Summarized::exact);
+    }
+
+    /**
+     * Scans a {@linkplain TableSection#isSparse sparse} section, and skips the shards in which the table's summary
+     * knows no entry. The returned entries are current, but new ones may be missing.
+     */
+    default CompletableFuture<Summarized<Page>> scanSparse(ScanPosition from, int max) {
+        return from.scan(this, max).thenApply(Summarized::exact);
+    }
+
+    /** Brings the table's summary up to date with the commits that this driver has completed. */
+    default CompletableFuture<Void> flushSummary() {
+        return CompletableFuture.allOf();
+    }
 }

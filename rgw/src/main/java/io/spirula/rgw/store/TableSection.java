@@ -61,4 +61,12 @@ public enum TableSection {
     public byte code() {
         return code;
     }
+
+    /** Returns whether most shards of a table usually have no entry of this kind: see {@link Table#scanSparse}. */
+    public boolean isSparse() {
+        return switch (this) {
+            case UNPACKED, UPLOAD, PART, GARBAGE, PENDING, LOG -> true;
+            default -> false;
+        };
+    }
 }

@@ -49,4 +49,19 @@ public record ThrottledTable(Table table, UserThrottle throttle) implements Tabl
     public CompletableFuture<Map<String, Long>> counters() {
         return throttle.call(0, table::counters);
     }
+
+    @Override
+    public CompletableFuture<Summarized<Map<String, Long>>> recentCounters() {
+        return throttle.call(0, table::recentCounters);
+    }
+
+    @Override
+    public CompletableFuture<Summarized<Page>> scanSparse(ScanPosition from, int max) {
+        return throttle.call(pageBytes(max), () -> table.scanSparse(from, max));
+    }
+
+    @Override
+    public CompletableFuture<Void> flushSummary() {
+        return throttle.call(0, table::flushSummary);
+    }
 }

@@ -7,6 +7,7 @@ import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.zone.SyncBacklog;
 import java.util.ArrayList;
@@ -77,7 +78,9 @@ final class SyncBacklogCounter {
             long total = buckets.stream()
                     .mapToLong(SyncBacklog.BucketBacklog::changes)
                     .sum();
-            long sinceMs = buckets.isEmpty() ? countedMs : buckets.getFirst().oldestMs();
+            long sinceMs = buckets.isEmpty()
+                    ? countedMs
+                    : Math.min(countedMs, buckets.getFirst().oldestMs());
             List<SyncBacklog.BucketBacklog> first =
                     buckets.stream().limit(MAX_BUCKETS).toList();
             SyncBacklog backlog = new SyncBacklog(countedMs, total, bytes, sinceMs, uncompared, first, listed);
@@ -87,6 +90,9 @@ final class SyncBacklogCounter {
 
     private final RealmView zones;
     private final Map<String, ZoneCounts> counts = new TreeMap<>();
+
+    /** The time before which this pass sees all changes. */
+    private long countedMs;
 
     /**
      * Creates one pass that computes the sync backlog of each peer zone.
@@ -99,7 +105,7 @@ final class SyncBacklogCounter {
     }
 
     CompletableFuture<Void> run() {
-        long countedMs = zones.nowMs();
+        countedMs = zones.nowMs();
         return zones.buckets()
                 .each(this::count)
                 .whenComplete((x, error) -> counts.values().forEach(count -> count.publish(countedMs, error == null)));
@@ -111,7 +117,8 @@ final class SyncBacklogCounter {
         ScanPosition start = ScanPosition.start(TableSection.PENDING);
         return AsyncLoop.follow(
                         start,
-                        from -> replica.marks(from)
+                        from -> replica.knownMarks(from)
+                                .thenApply(this::noteLag)
                                 .thenCompose(page ->
                                         count(bucket, page.entries()).thenApply(x -> Optional.ofNullable(page.next()))))
                 .whenComplete((x, error) -> counts.values().forEach(count -> count.end(bucket)))
@@ -158,5 +165,12 @@ final class SyncBacklogCounter {
                         : zones.buckets().wasRevived(bucket))
                 .thenCompose(revived ->
                         revived ? zones.gateway().store().createTable(bucket.table()) : CompletableFuture.allOf());
+    }
+
+    private <T> T noteLag(Summarized<T> page) {
+        if (!page.isExact()) {
+            countedMs = Math.min(countedMs, page.completeUntil().toEpochMilli());
+        }
+        return page.value();
     }
 }

@@ -10,6 +10,7 @@ import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.Summarized;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -186,7 +187,8 @@ final class SyncOutbox {
         Set<String> gone = new HashSet<>();
         removed = gone;
         return zones.replica(bucket)
-                .marks(from)
+                .knownMarks(from)
+                .thenApply(Summarized::value)
                 .whenComplete((page, error) -> removed = null)
                 .thenApply(page -> new BucketReplica.IndexSectionPage<>(
                         page.entries().stream()

@@ -228,7 +228,7 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
         host.schedule(Duration.ofMillis(random.nextInt(COLLECTION_MILLIS)), () -> {
             if (!stopped) {
                 collecting = true;
-                cluster.simulation().whenDone(gateway().garbageCollector().collect(false), (x, error) -> {
+                cluster.simulation().whenDone(gateway().garbageCollector().collectKnown(), (x, error) -> {
                     collecting = false;
                     collect();
                 });

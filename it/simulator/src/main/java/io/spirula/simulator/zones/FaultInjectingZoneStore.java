@@ -7,9 +7,11 @@ import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.StoreRepair;
+import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
@@ -111,6 +113,21 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
             @Override
             public CompletableFuture<Map<String, Long>> counters() {
                 return call(false, table::counters);
+            }
+
+            @Override
+            public CompletableFuture<Summarized<Map<String, Long>>> recentCounters() {
+                return call(false, table::recentCounters);
+            }
+
+            @Override
+            public CompletableFuture<Summarized<Page>> scanSparse(ScanPosition from, int max) {
+                return call(false, () -> table.scanSparse(from, Math.min(max, zone.pageEntries)));
+            }
+
+            @Override
+            public CompletableFuture<Void> flushSummary() {
+                return call(false, table::flushSummary);
             }
         };
     }

@@ -134,7 +134,7 @@ final class MultisiteSimulationRun {
                         if (site != null && random.nextInt(50) == 0) {
                             realm.inBackground(
                                     "a garbage collection",
-                                    site.gateway().garbageCollector().collect(false));
+                                    site.gateway().garbageCollector().collectKnown());
                         } else if (site != null && site.gateway().backtraces().isPresent() && random.nextInt(20) == 0) {
                             realm.inBackground("packing", new PackMaintenance(site.gateway()).runAllNow());
                         } else if (site != null && random.nextBoolean()) {

@@ -23,7 +23,7 @@ public final class GetUsageOperation implements S3Operation {
         CompletableFuture<Void> counted = call.buckets()
                 .each(
                         user,
-                        bucket -> call.buckets().usage(bucket).thenAccept(usage -> {
+                        bucket -> call.buckets().recentUsage(bucket).thenAccept(usage -> {
                             sum.add(usage);
                             buckets.start("Entry").text("Bucket", bucket.name());
                             buckets.text("Bytes", usage.bytes())

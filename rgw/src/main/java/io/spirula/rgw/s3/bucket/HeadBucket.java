@@ -14,7 +14,7 @@ public final class HeadBucket implements S3Operation {
         QuotaEnforcer quotas = call.gateway().quotas();
         return call.users()
                 .find(call.bucket().owner())
-                .thenCompose(owner -> call.buckets().usageIfKnown(call.bucket()).thenApply(usage -> {
+                .thenCompose(owner -> call.buckets().recentUsage(call.bucket()).thenApply(usage -> {
                     String region = call.gateway().location(call.bucket()).region();
                     Quota ofUser = quotas.ofUser(owner);
                     Quota ofBucket = quotas.ofBucket(call.bucket(), owner);

@@ -199,9 +199,9 @@ public final class LogObjectWriter {
         Bytes row = row(log);
         return AsyncLoop.iterate(
                 "",
-                lastKey -> records.list(row, RECORD, MAX_RECORDS).thenCompose(page -> {
+                lastKey -> records.listOfKey(row, RECORD, MAX_RECORDS).thenCompose(page -> {
                     List<ObjectChangeLog.Entry> waiting = new ArrayList<>(page.entries());
-                    waiting.removeIf(e -> !e.key().equals(row) || !e.name().startsWith(RECORD));
+                    waiting.removeIf(e -> !e.name().startsWith(RECORD));
                     if (waiting.isEmpty() && (!evenIfEmpty || !lastKey.isEmpty())) {
                         return CompletableFuture.completedFuture(LoopStep.last(lastKey));
                     }
@@ -337,10 +337,10 @@ public final class LogObjectWriter {
     private CompletableFuture<Void> roll(Bucket source, Bucket target, LoggingConfiguration log, Instant due) {
         return AsyncLoop.follow(
                 row(log),
-                row -> gateway.changeLog(target).list(row, "", 1).thenCompose(page -> {
+                row -> gateway.changeLog(target).listOfKey(row, "", 1).thenCompose(page -> {
                     ObjectChangeLog.Entry first =
                             page.entries().isEmpty() ? null : page.entries().getFirst();
-                    if (first == null || !first.key().equals(row)) {
+                    if (first == null) {
                         return CompletableFuture.completedFuture(Optional.empty());
                     }
                     if (first.name().startsWith(CONTENT)) { // An earlier attempt to store the object has failed.

@@ -4,6 +4,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.OmapValues;
+import io.spirula.rgw.store.rados.omap.ShardCounters;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
+import io.spirula.rgw.store.rados.summary.ShardDirectory;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +48,9 @@ final class OmapChange {
     /** The time at which this change was queued in its {@link ShardWriteBatcher}. */
     long queuedNanos;
 
+    /** Whether this change adds a multipart upload that the table's summary does not know of yet. */
+    boolean isUnannounced;
+
     OmapChange(RowCompareAndSet change) {
         row = change.row();
         counters = change.counters();
@@ -60,6 +70,7 @@ final class OmapChange {
                 difference += ShardCounters.weight(key, value);
                 size += value.size();
                 values.put(key, value);
+                isUnannounced |= e.getKey().section() == ShardDirectory.ANNOUNCED;
             } else {
                 removed.add(key);
             }
@@ -85,5 +96,14 @@ final class OmapChange {
     /** Returns whether the omap values that were read match this change's expected values. */
     boolean isExpected(ShardOmapStore.ReadResult found) {
         return expected.entrySet().stream().allMatch(e -> found.get(e.getKey()).equals(e.getValue()));
+    }
+
+    boolean isAcceptedIn(ShardState state) {
+        return state.accepts(row, isRefusedIfSealed);
+    }
+
+    /** Returns whether this change must be announced before it is sent to a shard in this state. */
+    boolean awaitsAnnouncement(TableShard shard, ShardState state) {
+        return isUnannounced && !shard.isOnlyShard(state);
     }
 }

@@ -17,6 +17,10 @@ import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.format.ShardFence;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -70,7 +74,7 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
             TableRevision revision = new RadosObjectRevision(io, object, result.version());
             return pages.stream()
                     .map(result::get)
-                    .map(found -> new Page(shard, found.pairs(), found.more(), revision))
+                    .map(found -> new Page(shard, found.pairs(), found.more(), revision, result.version()))
                     .toList();
         });
     }

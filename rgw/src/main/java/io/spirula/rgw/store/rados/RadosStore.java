@@ -28,12 +28,17 @@ import io.spirula.rgw.store.copy.CopyPools;
 import io.spirula.rgw.store.copy.RadosMetadataCopy;
 import io.spirula.rgw.store.format.FormatGate;
 import io.spirula.rgw.store.format.ShardFence;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -43,6 +48,8 @@ import java.util.function.Supplier;
  */
 public final class RadosStore implements GatewayStore {
     private static final int KNOWN_TABLES = 10_000;
+    private static final int PARALLEL_FLUSHES = 16;
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private final RadosStoreContext context;
     private final AsyncRados rados;
@@ -215,7 +222,11 @@ public final class RadosStore implements GatewayStore {
     }
 
     private Table shardedTable(String name) {
-        return new RadosTable(context, () -> tables.computeIfAbsent(name, this::newShardMap));
+        return new RadosTable(context, () -> shardMap(name));
+    }
+
+    private ShardMap shardMap(String table) {
+        return tables.computeIfAbsent(table, this::newShardMap);
     }
 
     private ShardMap newShardMap(String table) {
@@ -225,7 +236,7 @@ public final class RadosStore implements GatewayStore {
 
     @Override
     public Optional<StoreRepair> repair() {
-        return Optional.of(new RadosStoreRepair(context, this::newShardMap, this::blobStore, osdMap));
+        return Optional.of(new RadosStoreRepair(context, this::newShardMap, this::shardMap, this::blobStore, osdMap));
     }
 
     @Override
@@ -320,6 +331,21 @@ public final class RadosStore implements GatewayStore {
     @Override
     public void close() {
         notices.close();
+        if (!context.reactor().isCurrent()) {
+            flushSummaries();
+        }
         context.reactor().execute(context.resharder()::close);
+    }
+
+    /** Publishes the last writes, which saves the other gateways a sweep. */
+    private void flushSummaries() {
+        try {
+            context.call(() -> AsyncLoop.each(List.copyOf(tables.values()), PARALLEL_FLUSHES, ShardMap::flushSummary))
+                    .get(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            context.resharder().background().failed("update the summaries of tables before closing", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -1,8 +1,10 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
@@ -11,6 +13,7 @@ import io.spirula.rgw.store.rados.ShardInspection.DamagedShard;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -21,11 +24,13 @@ import java.util.function.Supplier;
  * Finds and replaces damaged shards on RADOS. The attributes of a blob are the extended attributes of its first piece.
  *
  * @param newShardMap returns a new, empty shard map of a table
+ * @param shardMap returns the shard map that requests use
  * @param blobs returns the blob store of a placement target
  */
 record RadosStoreRepair(
         RadosStoreContext context,
         Function<String, ShardMap> newShardMap,
+        Function<String, ShardMap> shardMap,
         Function<String, RadosBlobStore> blobs,
         Supplier<OsdMap> osdMap)
         implements StoreRepair {
@@ -36,6 +41,40 @@ record RadosStoreRepair(
     @Override
     public CompletableFuture<Boolean> isDamaged(String table, boolean deep) {
         return context.call(() -> inspection(table, deep, () -> {}).findsAny());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isDamagedAt(String table, Bytes row, boolean deep) {
+        return damagedRow(() -> {
+                    ShardMap shards = shardMap.apply(table);
+                    return new ShardRoutedCall<Boolean>(
+                                    shards,
+                                    row,
+                                    context,
+                                    shard -> ShardInspection.read(shards, shard, deep)
+                                            .thenApply(state -> {
+                                                context.resharder().recordState(shards, shard, state);
+                                                return AttemptOutcome.doneIf(state.serves(row, table), true);
+                                            }))
+                            .start();
+                })
+                .thenApply(Optional::isPresent);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Bytes>> scrubNextShards(String table) {
+        return damagedRow(() -> new TableSummaryReader(context, shardMap.apply(table)).scrub());
+    }
+
+    /** Runs a read of a table that should exist, and returns a row of the damaged shard that fails it. */
+    private <T> CompletableFuture<Optional<Bytes>> damagedRow(Supplier<CompletableFuture<T>> read) {
+        return context.call(read)
+                .thenApply(x -> Optional.<Bytes>empty())
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof StoreException.Damaged damage
+                        ? CompletableFuture.completedFuture(Optional.of(damage.row()))
+                        : CompletableFuture.failedFuture(error))
+                .exceptionallyCompose(
+                        RadosErrors.ifMissing(() -> CompletableFuture.completedFuture(Optional.of(Bytes.EMPTY))));
     }
 
     @Override
@@ -107,8 +146,9 @@ record RadosStoreRepair(
             Set<String> counters,
             Map<TableSection, Function<Bytes, Map<String, Long>>> amounts,
             Runnable afterShard) {
-        return context.call(
-                () -> new TableRecount(context, newShardMap.apply(table), counters, amounts).correct(afterShard));
+        return context.call(() -> new TableRecount(context, newShardMap.apply(table), counters, amounts)
+                .correct(afterShard)
+                .thenCompose(x -> shardMap.apply(table).publisher(context).invalidate()));
     }
 
     @Override
@@ -116,7 +156,7 @@ record RadosStoreRepair(
             String table,
             Set<String> counters,
             Map<TableSection, Function<Bytes, Map<String, Long>>> amounts,
-            Runnable afterShard) {
+            Supplier<CompletableFuture<?>> afterShard) {
         return context.call(() ->
                 new TableRecount(context, newShardMap.apply(table), counters, amounts).findsDifference(afterShard));
     }

@@ -1,21 +1,32 @@
 package io.spirula.rgw.store.rados;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VersionPage;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.OmapValues;
+import io.spirula.rgw.store.rados.omap.ShardCounters;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.summary.ShardDirectory;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -122,13 +133,15 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
 
     @Override
     public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
-        return collect(section, fromRow, fromColumn, null, max);
+        return collect(section, fromRow, fromColumn, null, max, section == ShardDirectory.ANNOUNCED)
+                .thenApply(Summarized::value);
     }
 
     @Override
     public CompletableFuture<Page> scanUpTo(
             TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
-        return collect(section, fromRow, fromColumn, lastRow, max);
+        return collect(section, fromRow, fromColumn, lastRow, max, section == ShardDirectory.ANNOUNCED)
+                .thenApply(Summarized::value);
     }
 
     /**
@@ -137,11 +150,17 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
      *
      * @param lastRow the last row that is wanted; null for the end of the section
      */
-    private CompletableFuture<Page> collect(
-            TableSection section, Bytes fromRow, Bytes fromColumn, @Nullable Bytes lastRow, int max) {
+    private CompletableFuture<Summarized<Page>> collect(
+            TableSection section,
+            Bytes fromRow,
+            Bytes fromColumn,
+            @Nullable Bytes lastRow,
+            int max,
+            boolean usesSummary) {
         return context.call(() -> {
             ShardMap shards = map.get();
             TableScan scan = new TableScan(section, fromRow, fromColumn, max, shards.entryBytes.get(section));
+            scan.usesSummary = usesSummary;
             Bytes prefix = lastRow != null && fromRow.equals(lastRow)
                     ? OmapKeys.of(fromRow, new CellAddress(section))
                     : scan.prefix();
@@ -160,14 +179,21 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
                                     && !scan.result().entries().isEmpty()
                             ? CompletableFuture.allOf()
                             : CompletableFuture.failedFuture(error);
-            return AsyncLoop.whileTrue(() -> onShard(shards, scan.row(), read))
+            return AsyncLoop.whileTrue(() -> onShard(shards, scan.row(), read)
+                            .thenCompose(goesOn -> goesOn && scan.maySkipShards()
+                                    ? new TableSummaryReader(context, shards)
+                                            .skipEmptyShards(section, scan)
+                                            .thenApply(found -> found && !hasPassed.getAsBoolean())
+                                    : ShortCircuitSteps.done(goesOn)))
                     .exceptionallyCompose(endEarly)
                     .thenApply(v -> {
                         shards.entryBytes.put(section, scan.entryBytes());
                         Page page = scan.result();
-                        return lastRow != null && hasPassed.getAsBoolean()
-                                ? new Page(page.entries(), false).upTo(lastRow)
-                                : page;
+                        return new Summarized<>(
+                                lastRow != null && hasPassed.getAsBoolean()
+                                        ? new Page(page.entries(), false).upTo(lastRow)
+                                        : page,
+                                scan.completeUntil());
                     });
         });
     }
@@ -204,23 +230,36 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
 
     @Override
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
-        return context.call(() -> {
-            ShardMap shards = map.get();
-            OmapChange commit = new OmapChange(change);
-            return onShard(shards, change.row(), shard -> {
-                ShardState state = shard.state;
-                return state != null && state.accepts(commit)
-                        ? shard.writer(context, shards).write(commit)
-                        : context.resharder().refresh(shards, shard).thenApply(now -> {
-                            if (now.serves(change.row(), shards.table)
+        return context.call(() -> commit(map.get(), new OmapChange(change)));
+    }
+
+    private CompletableFuture<Boolean> commit(ShardMap shards, OmapChange commit) {
+        // An empty result means that the table has several shards, so that the change must be announced first.
+        return this.<Optional<Boolean>>onShard(shards, commit.row, shard -> {
+                    ShardState state = shard.state;
+                    if (state == null || !commit.isAcceptedIn(state)) {
+                        return context.resharder().refresh(shards, shard).thenApply(now -> {
+                            if (now.serves(commit.row, shards.table)
                                     && now.phase() == ShardState.Phase.SEALED
-                                    && !now.accepts(commit)) {
+                                    && !commit.isAcceptedIn(now)) {
                                 throw new StoreException.TableSealed("table '" + shards.table + "' is sealed");
                             }
                             return AttemptOutcome.again();
                         });
-            });
-        });
+                    }
+                    return commit.awaitsAnnouncement(shard, state)
+                            ? CompletableFuture.completedFuture(AttemptOutcome.done(Optional.empty()))
+                            : shard.writer(context, shards)
+                                    .write(commit)
+                                    .thenApply(outcome -> outcome instanceof AttemptOutcome.Done<Boolean>(Boolean held)
+                                            ? AttemptOutcome.done(Optional.of(held))
+                                            : AttemptOutcome.again());
+                })
+                .thenCompose(held -> held.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> {
+                            commit.isUnannounced = false;
+                            return shards.publisher(context).announced(commit.row, () -> commit(shards, commit));
+                        }));
     }
 
     @Override
@@ -235,5 +274,26 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
             return onShard(shards, Bytes.EMPTY, first -> new TableCountersReader(context, shards).read())
                     .thenApply(ShardCounters::counters);
         });
+    }
+
+    @Override
+    public CompletableFuture<Summarized<Map<String, Long>>> recentCounters() {
+        return context.call(() -> new TableSummaryReader(context, map.get()).counters(this::counters));
+    }
+
+    @Override
+    public CompletableFuture<Summarized<Page>> scanSparse(ScanPosition from, int max) {
+        return collect(
+                from.section(),
+                from.row(),
+                from.column(),
+                null,
+                max,
+                from.section().isSparse());
+    }
+
+    @Override
+    public CompletableFuture<Void> flushSummary() {
+        return context.call(() -> map.get().flushSummary());
     }
 }

@@ -6,8 +6,10 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.rados.ShardState.Phase;
-import io.spirula.rgw.store.rados.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardState.Phase;
+import io.spirula.rgw.store.rados.omap.ShardState.ShardRef;
 import io.spirula.rgw.stream.BackgroundTasks;
 import java.util.IdentityHashMap;
 import java.util.Optional;
@@ -118,7 +120,7 @@ final class Resharder {
         return switch (state.phase()) {
             case ABSORBING -> new ShardMerge(random, shards, shard).finish(state);
             case SEALING -> new TableSealer(this, shards).end(shard, state);
-            case MERGING -> finishMerge(shards, shard, state);
+            case MERGING -> shards.predecessor(shard).thenCompose(lower -> finishMerge(shards, lower, shard, state));
             default -> new ShardSplit(random, shards, shard).finish(state);
         };
     }
@@ -127,8 +129,8 @@ final class Resharder {
      * Resolves an abandoned merge of this shard into the preceding shard. Finishes the merge if the preceding shard has
      * begun to absorb this one. Otherwise cancels the merge and reopens this shard for writes.
      */
-    private CompletableFuture<Boolean> finishMerge(ShardMap shards, TableShard shard, ShardState state) {
-        TableShard lower = shards.before(shard);
+    private CompletableFuture<Boolean> finishMerge(
+            ShardMap shards, TableShard lower, TableShard shard, ShardState state) {
         ShardMerge merge = new ShardMerge(random, shards, lower);
         return shards.objects()
                 .state(lower.object)
@@ -140,10 +142,13 @@ final class Resharder {
     /**
      * Handles a shard whose RADOS object is missing. Returns true if the shard is lost: its predecessor still links to
      * it, and is not merging it. If the shard was merged into its predecessor, finishes the merge if necessary. If the
-     * predecessor is missing, too, discards the cached shard map.
+     * predecessor is missing, too, handles that one first.
      */
     CompletableFuture<Boolean> handleMissingShard(ShardMap shards, TableShard shard) {
-        TableShard before = shards.before(shard);
+        return shards.predecessor(shard).thenCompose(before -> handleMissingShard(shards, before, shard));
+    }
+
+    private CompletableFuture<Boolean> handleMissingShard(ShardMap shards, TableShard before, TableShard shard) {
         return refresh(shards, before)
                 .thenCompose(state -> {
                     boolean isLinked = shard.link().equals(state.next());
@@ -154,6 +159,10 @@ final class Resharder {
                             : ShortCircuitSteps.done(isLinked);
                 })
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> {
+                    if (!before.row.isEmpty()) {
+                        shards.forgetState(before); // Its cached link would lead here again.
+return handleMissingShard(shards, before).thenApply(lost -> false);
+                    }
                     shards.reset();
                     return ShortCircuitSteps.done(false);
                 }))
@@ -174,6 +183,9 @@ final class Resharder {
         shard.bytesUntilSplitCheck -= Math.max(0, weight);
         shard.bytesRemoved = Math.max(0, shard.bytesRemoved - weight);
         if (shard.busy || running >= PARALLEL || closed) {
+            if (shard.bytesUntilSplitCheck < 0 || shard.bytesRemoved > limit / 16) {
+                shards.deferred.add(shard);
+            }
             return;
         }
         if (shard.bytesUntilSplitCheck < 0) {
@@ -226,9 +238,9 @@ final class Resharder {
                     if (merged) {
                         return CompletableFuture.completedFuture(LoopStep.next(small));
                     }
-                    TableShard lower = shards.before(small);
-                    return mergeNext(shards, lower, limit)
-                            .thenApply(done -> done ? LoopStep.next(lower) : LoopStep.last(true));
+                    return shards.predecessor(small)
+                            .thenCompose(lower -> mergeNext(shards, lower, limit)
+                                    .thenApply(done -> done ? LoopStep.next(lower) : LoopStep.last(true)));
                 }));
     }
 
@@ -259,7 +271,11 @@ final class Resharder {
         start(verb + " shards of table " + shards.table, work, () -> {
             running--;
             shard.busy = false;
-            shards.all().forEach(waiting -> changed(shards, waiting, 0));
+            for (int left = shards.deferred.size();
+                    left > 0 && running < PARALLEL && !shards.deferred.isEmpty();
+                    left--) {
+                changed(shards, shards.deferred.removeFirst(), 0);
+            }
         });
     }
 

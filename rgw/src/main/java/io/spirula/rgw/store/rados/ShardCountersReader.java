@@ -2,6 +2,11 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardCounters;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +18,7 @@ record ShardCountersReader(ShardOmapStore objects, RandomGenerator random) {
      * The number of per-gateway counter records in a shard at which they are compacted into one. They accumulate
      * because each gateway process leaves its records behind when it exits.
      */
-    private static final int MANY_TALLIES = 256;
+    static final int MANY_TALLIES = 256;
 
     /** A shard's state and the sum of its per-gateway counters. */
     record ShardTotals(ShardState state, ShardCounters tally) {}

@@ -7,8 +7,9 @@ import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair.DamageKind;
 import io.spirula.rgw.store.StoreRepair.DamagedRange;
-import io.spirula.rgw.store.rados.ShardState.Phase;
-import io.spirula.rgw.store.rados.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardState.Phase;
+import io.spirula.rgw.store.rados.omap.ShardState.ShardRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +81,7 @@ final class ShardInspection {
     private CompletableFuture<LoopStep<TableShard, AttemptOutcome<List<DamagedShard>>>> visit(
             TableShard shard, boolean toTheEnd) {
         afterShard.run();
-        return read(shard)
+        return read(shards, shard, deep)
                 .thenApply(state -> {
                     if (state.phase() == Phase.REBUILDING) {
                         damaged.add(new DamagedShard(shard.link(), state.next(), DamageKind.REBUILDING));
@@ -95,7 +96,7 @@ final class ShardInspection {
                                 : CompletableFuture.completedFuture(LoopStep.last(AttemptOutcome.again())))));
     }
 
-    private CompletableFuture<ShardState> read(TableShard shard) {
+    static CompletableFuture<ShardState> read(ShardMap shards, TableShard shard, boolean deep) {
         return deep ? shards.objects().readAll(shard.object) : shards.objects().state(shard.object);
     }
 

@@ -1,12 +1,23 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
+import io.spirula.rgw.store.rados.summary.ShardDirectory;
+import io.spirula.rgw.store.rados.summary.ShardSummary;
+import io.spirula.rgw.store.rados.summary.SummaryContext;
+import io.spirula.rgw.store.rados.summary.SummaryPublisher;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,20 +35,28 @@ final class ShardMap {
     /** The time for which the result of a {@link ShardSearch} is used again, because a search lists a whole pool. */
     private static final long SEARCH_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** The numbers of shards that a lookup reads while the cache has most of them, and before that. */
+    private static final int SMALL_PAGE = 16;
+
+    private static final int LARGE_PAGE = 512;
+
     final String table;
     private final ShardOmapStore objects;
     private final RandomGenerator random;
     private final long shardBytes;
     private final NavigableMap<Bytes, TableShard> shards = new TreeMap<>();
 
-    /**
-     * The shards that may be missing from the table's stored list of shards, because they were found only through a
-     * link from the preceding shard. Maps each shard's first row to its RADOS object name.
-     */
-    private final Map<Bytes, Bytes> unlisted = new HashMap<>();
+    private final ShardDirectory directory;
+    private @Nullable SummaryPublisher publisher;
+
+    /** The number of shards that the directory had at the last lookup; 0 if that is not known. */
+    private long listed;
 
     /** The average entry size in bytes in the latest scan of each section, which sizes the next omap read. */
     final Map<TableSection, Long> entryBytes = new EnumMap<>(TableSection.class);
+
+    /** The shards whose size must be checked when the resharder has time. */
+    final LinkedHashSet<TableShard> deferred = new LinkedHashSet<>();
 
     /** The latest search for shards, which may be in flight, and the time of its start. */
     private @Nullable CompletableFuture<ShardSearch> search;
@@ -49,6 +68,7 @@ final class ShardMap {
         this.objects = objects;
         this.random = random;
         this.shardBytes = shardBytes;
+        directory = new ShardDirectory(objects, firstObject(table));
         reset();
     }
 
@@ -69,7 +89,7 @@ final class ShardMap {
 
     /** Returns the error for the rows of a shard that is lost. */
     StoreException.Damaged lost(TableShard shard) {
-        return new StoreException.Damaged("table '" + table + "' has lost its shard " + shard.object.utf8());
+        return new StoreException.Damaged("table '" + table + "' has lost its shard " + shard.object.utf8(), shard.row);
     }
 
     /** Adds the shards that a search of the pool finds, so that rows behind a damaged shard can be reached. */
@@ -80,11 +100,8 @@ final class ShardMap {
             search = ShardSearch.run(objects, table);
             searchedNanos = nowNanos;
         }
-        return search.thenAccept(found -> found.intact().forEach((row, object) -> {
-            if (!shards.containsKey(row)) {
-                add(new ShardState.ShardRef(row, object), null);
-            }
-        }));
+        return search.thenAccept(
+                found -> found.intact().forEach((row, object) -> learn(new ShardState.ShardRef(row, object))));
     }
 
     ShardOmapStore objects() {
@@ -94,7 +111,7 @@ final class ShardMap {
     /** Discards all cached shards, because the table was dropped and perhaps created again. */
     void reset() {
         shards.clear();
-        unlisted.clear();
+        deferred.clear();
         add(new ShardState.ShardRef(Bytes.EMPTY, firstObject(table)), ShardState.INITIAL);
     }
 
@@ -131,23 +148,20 @@ final class ShardMap {
         if (known != null && known.object.equals(link.object())) {
             return known;
         }
-        unlisted.put(link.row(), link.object());
         return add(link, null);
     }
 
-    /** Returns a shard's predecessor in the cached map. The first shard is its own predecessor. */
-    TableShard before(TableShard shard) {
+    private TableShard before(TableShard shard) {
         Map.Entry<Bytes, TableShard> entry = shards.lowerEntry(shard.row);
         return entry == null ? first() : entry.getValue();
     }
 
-    /** Removes a shard whose object is gone from the cached map and from the stored shard directory. */
+    /** Removes a shard whose object is gone from the cached map and from the list of release 0.1. */
     CompletableFuture<Boolean> forget(ShardState.ShardRef link) {
         TableShard known = shards.get(link.row());
         if (known != null && known.object.equals(link.object())) {
             shards.remove(link.row());
         }
-        unlisted.remove(link.row(), link.object());
         if (search != null && search.state() == Future.State.SUCCESS) {
             search.resultNow().intact().remove(link.row(), link.object());
         }
@@ -156,48 +170,93 @@ final class ShardMap {
                 first().object, new ShardWrite().expect(key, link.object()).remove(List.of(key)));
     }
 
-    /**
-     * Returns whether shards were found that may be missing from the stored shard directory, so that
-     * {@link #synchronize} is due.
-     */
-    boolean isBehind() {
-        return !unlisted.isEmpty();
-    }
+    void forgetState(TableShard shard) {
+if (shards.remove(shard.row, shard)) { add(shard.link(), null); }
+}
 
-    /**
-     * Reads the list of a table's shards from its first shard into the cached map, and writes back the shards that the
-     * list lacks.
-     */
-    CompletableFuture<Void> synchronize() {
-        Map<Bytes, Bytes> found = new HashMap<>(unlisted);
-        unlisted.clear();
-        return objects.listAll(first().object, OmapKeys.SHARDS, page -> {
-                    first().state = page.state();
-                    page.pairs().forEach(pair -> {
-                        Bytes key = pair.getKey().compact();
-                        Bytes object = pair.getValue();
-                        Bytes row = key.slice(OmapKeys.SHARDS.size(), key.size() - OmapKeys.SHARDS.size());
-                        found.remove(row, object);
-                        if (!shards.containsKey(row)) {
-                            add(new ShardState.ShardRef(row, object), null);
-                        }
-                    });
-                })
-                .thenCompose(v -> register(found));
-    }
-
-    /**
-     * Adds shards to the table's list of shards, which is stored in the first shard. Does nothing if the first shard's
-     * state has changed, because the table may have been dropped and recreated. The next gateway that finds the
-     * unlisted shards then adds them.
-     */
-    private CompletableFuture<Void> register(Map<Bytes, Bytes> found) {
-        ShardState state = first().state;
-        if (found.isEmpty() || state == null || state.next() == null) {
-            return CompletableFuture.allOf();
+/** Adds a shard that may no longer exist, unless one with its first row is cached. */
+    void learn(ShardState.ShardRef link) {
+        if (!shards.containsKey(link.row())) {
+            add(link, null);
         }
-        Map<Bytes, Bytes> entries = new HashMap<>();
-        found.forEach((row, object) -> entries.put(Bytes.concat(List.of(OmapKeys.SHARDS, row)), object));
-        return objects.write(first().object, ShardWrite.of(state).put(entries)).thenAccept(done -> {});
+    }
+
+    /** Returns whether a row lies behind the cached shards, so that following their links could take long. */
+    boolean needsLookUp(Bytes row) {
+        ShardState state = shards.floorEntry(row).getValue().state;
+        ShardState.ShardRef next = state == null ? null : state.next();
+        return next != null && next.row().compareTo(row) < 0;
+    }
+
+    /** Caches the shards that the directory lists at a row. Without a readable directory, links lead there. */
+    CompletableFuture<Void> lookUp(Bytes row) {
+        return withoutDirectoryErrors(AsyncLoop.whileTrue(() -> directory
+                .lookUp(
+                        shards.floorEntry(row).getValue().link(),
+                        row,
+                        listed > 0 && shards.size() + SMALL_PAGE >= listed ? SMALL_PAGE : LARGE_PAGE)
+                .thenApply(found -> {
+                    listed = found.isShort() ? 0 : found.total();
+                    found.records().forEach(record -> learn(record.shard()));
+                    found.legacy().forEach(this::learn);
+                    return found.isShort();
+                })));
+    }
+
+    /** Returns the presumed predecessor of a shard. The first shard is its own predecessor. */
+    CompletableFuture<TableShard> predecessor(TableShard shard) {
+        TableShard cached = before(shard);
+        ShardState state = cached.state;
+        if (shard.row.isEmpty() || state != null && shard.link().equals(state.next())) {
+            return CompletableFuture.completedFuture(cached);
+        }
+        return withoutDirectoryErrors(directory
+                        .lookUp(cached.link(), shard.row, 1)
+                        .thenAccept(found -> {
+                            for (ShardSummary record : found.records()) {
+                                if (record.isObserved() && record.shard().row().compareTo(shard.row) < 0) {
+                                    shards.subMap(record.shard().row(), false, shard.row, false)
+                                            .clear(); // They have been merged.
+                                    learn(record.shard());
+                                }
+                            }
+                        }))
+                .thenApply(x -> before(shard));
+    }
+
+    private static CompletableFuture<Void> withoutDirectoryErrors(CompletableFuture<Void> lookup) {
+        return lookup.exceptionallyCompose(FutureFailures.on(MalformedInput.class, CompletableFuture::allOf))
+                .exceptionallyCompose(RadosErrors.ifMissingOrDamaged(CompletableFuture::allOf));
+    }
+
+    ShardDirectory directory() {
+        return directory;
+    }
+
+    SummaryPublisher publisher(RadosStoreContext context) {
+        if (publisher == null) {
+            Resharder resharder = context.resharder();
+            publisher = new SummaryPublisher(new SummaryContext(
+                    table,
+                    directory,
+                    new TableSummaryReader(context, this)::observe,
+                    context.reactor(),
+                    random,
+                    resharder.background(),
+                    context.format(),
+                    resharder::isClosed));
+        }
+        return publisher;
+    }
+
+    /** Publishes a shard whose range has changed. The private map of a repair leaves that to the sweep. */
+    void resharded(Bytes row) {
+        if (publisher != null) {
+            publisher.changed(row);
+        }
+    }
+
+    CompletableFuture<Void> flushSummary() {
+        return publisher == null ? CompletableFuture.allOf() : publisher.flush();
     }
 }

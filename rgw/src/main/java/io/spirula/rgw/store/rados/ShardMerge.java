@@ -3,8 +3,14 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.rados.ShardState.Phase;
-import io.spirula.rgw.store.rados.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardCounters;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardState.Phase;
+import io.spirula.rgw.store.rados.omap.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
+import io.spirula.rgw.store.rados.summary.SummaryKeys;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -122,7 +128,11 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardOmapStore object
                     .state(merged)
                     .remove(MERGED)
                     .put(ShardCounters.newKey(random), found.get(OmapKeys.MERGED_TALLY));
+            if (lower.isOnlyShard(merged)) { // Its writers will no longer maintain the summary.
+                SummaryKeys.removeSummary(write);
+            }
             return become(merged, write)
+                    .whenComplete((done, error) -> shards.resharded(lower.row))
                     .thenCompose(done -> shards.forget(upper).thenApply(v -> done));
         });
     }

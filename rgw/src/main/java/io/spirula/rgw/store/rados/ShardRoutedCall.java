@@ -7,6 +7,7 @@ import io.spirula.common.env.RetryBackoff;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.rados.omap.ShardState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -27,6 +28,10 @@ final class ShardRoutedCall<T> {
     private final Duration timeout;
     private final Function<TableShard, CompletableFuture<AttemptOutcome<T>>> attempt;
     private int refusals;
+    private boolean hasLookedUp;
+
+    /** The first row of the closest shard so far. */
+    private Bytes closest = Bytes.EMPTY;
 
     /**
      * Creates a read or write of one table row that is retried until it reaches the right shard.
@@ -56,17 +61,24 @@ final class ShardRoutedCall<T> {
             return CompletableFuture.failedFuture(new StoreException("table '" + shards.table + "': a row could not be "
                     + "reached for " + timeout.toSeconds() + " s, because its shard is busy or keeps changing"));
         }
+        if (!hasLookedUp && shards.needsLookUp(row)) {
+            hasLookedUp = true; // A stale directory would lead to the same shard again.
+            return shards.lookUp(row).thenApply(v -> AttemptOutcome.again());
+        }
         TableShard shard = shards.find(row);
-        if (shards.isBehind()) {
-            return shards.synchronize()
-                    .exceptionallyCompose(RadosErrors.ifMissingOrDamaged(CompletableFuture::allOf))
-                    .thenApply(v -> AttemptOutcome.again());
+        if (shard.row.compareTo(closest) > 0) { // Following links needs no pauses.
+            closest = shard.row;
+            refusals = 0;
         }
         return attempt.apply(shard)
                 .thenCompose(this::pauseIfRefusedOften)
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> missing(shard)))
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof StoreException.Damaged damage
-                        ? bypass(shard, damage)
+                        ? bypass(
+                                shard,
+                                damage.row().isEmpty()
+                                        ? new StoreException.Damaged(String.valueOf(damage.getMessage()), shard.row)
+                                        : damage)
                         : CompletableFuture.failedFuture(error));
     }
 

@@ -3,8 +3,13 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.rados.ShardState.Phase;
-import io.spirula.rgw.store.rados.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardCounters;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardState.Phase;
+import io.spirula.rgw.store.rados.omap.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +23,7 @@ import java.util.random.RandomGenerator;
  *   <li>REPLAYING: the new shard gets the changes in that log, while new ones are written to a second log.
  *   <li>SPLITTING: writes to the upper half wait. The new shard gets the second log, which is short, and is opened.
  *   <li>TRIMMING: the new shard is the next one, and the writes go on there. The moved entries are removed, and the new
- *       shard is added to the table's list.
+ *       shard is added to the table's summary.
  * </ol>
  *
  * In the first two phases the entries change while they are copied, so only the gateway that has begun the split can go
@@ -181,9 +186,11 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardOmapStore object
         }
         ShardState open = new ShardState(Phase.OPEN, next, null);
         return become(state, open, change(state, open, 0).removeRows(next.row()))
-                .thenCompose(trimmed -> {
+                .thenApply(trimmed -> {
                     shards.follow(next);
-                    return shards.synchronize().thenApply(v -> trimmed);
+                    shards.resharded(shard.row);
+                    shards.resharded(next.row());
+                    return trimmed;
                 });
     }
 }

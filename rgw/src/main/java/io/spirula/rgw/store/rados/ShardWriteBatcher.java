@@ -4,6 +4,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.rados.omap.ShardCounters;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
+import io.spirula.rgw.store.rados.summary.SummaryPublisher;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,7 @@ final class ShardWriteBatcher {
     private final TableShard shard;
     private final Deque<OmapChange> waiting = new ArrayDeque<>();
     private final ShardLoadTracker load;
+    private final SummaryPublisher publisher;
     private Bytes tallyKey;
     /** The encoded counters that this writer last stored in the shard; empty if there are none yet. */
     private Bytes tally = Bytes.EMPTY;
@@ -49,6 +55,7 @@ final class ShardWriteBatcher {
         this.context = context;
         this.shards = shards;
         this.shard = shard;
+        publisher = shards.publisher(context);
         load = new ShardLoadTracker(context.settings());
         tallyKey = ShardCounters.newKey(context.random());
     }
@@ -95,8 +102,8 @@ final class ShardWriteBatcher {
         write.put(tallyKey, newTally);
         isWriting = true;
         long start = context.reactor().clock().nanoTime();
-        shards.objects()
-                .write(shard.object, write)
+        Supplier<CompletableFuture<Boolean>> send = () -> shards.objects().write(shard.object, write);
+        (shard.isOnlyShard(state) ? send.get() : publisher.track(shard.row, send))
                 .thenAccept(held -> {
                     if (held) {
                         succeed(batch, newTally, start);
@@ -134,7 +141,9 @@ final class ShardWriteBatcher {
         for (Iterator<OmapChange> i = waiting.iterator();
                 i.hasNext() && batch.size() < MAX_CHANGES && bytes < MAX_BYTES; ) {
             OmapChange commit = i.next();
-            if (!state.accepts(commit) || commit.queuedNanos - oldest < 0) {
+            if (!commit.isAcceptedIn(state)
+                    || commit.awaitsAnnouncement(shard, state)
+                    || commit.queuedNanos - oldest < 0) {
                 i.remove();
                 refused.add(commit);
             } else if (rows.add(commit.row)) {

@@ -1,6 +1,8 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardCounters;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;

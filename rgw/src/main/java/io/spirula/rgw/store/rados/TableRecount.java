@@ -5,8 +5,14 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.store.rados.ShardState.Phase;
-import io.spirula.rgw.store.rados.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.OmapValues;
+import io.spirula.rgw.store.rados.omap.ShardCounters;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardState.Phase;
+import io.spirula.rgw.store.rados.omap.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Checks or corrects counters of a table while gateways write to it. A split leaves all tallies in the lower shard, so
@@ -48,14 +55,17 @@ record TableRecount(
     private record CountedShard(ShardState state, Map<String, Long> missing) {}
 
     CompletableFuture<Void> correct(Runnable afterShard) {
-        return countAll(shard -> countBlocked(shard, true), afterShard).thenAccept(x -> {});
+        return countAll(
+                        shard -> countBlocked(shard, true),
+                        () -> CompletableFuture.allOf().thenRun(afterShard))
+                .thenAccept(x -> {});
     }
 
     /**
      * Returns whether the counters differ from the sums over all entries. The shards may be counted at different times,
      * because a commit changes the entries and the tallies of its shard alike.
      */
-    CompletableFuture<Boolean> findsDifference(Runnable afterShard) {
+    CompletableFuture<Boolean> findsDifference(Supplier<CompletableFuture<?>> afterShard) {
         return countAll(this::countIfIdle, afterShard)
                 .thenApply(missing -> missing.values().stream().anyMatch(amount -> amount != 0));
     }
@@ -65,17 +75,19 @@ record TableRecount(
      * then moved.
      */
     private CompletableFuture<Map<String, Long>> countAll(
-            Function<TableShard, CompletableFuture<CountedShard>> count, Runnable afterShard) {
+            Function<TableShard, CompletableFuture<CountedShard>> count, Supplier<CompletableFuture<?>> afterShard) {
         return AsyncLoop.retry(number -> {
             requireAttempts(number);
             shards.reset();
             Map<String, Long> missing = new TreeMap<>();
             return AsyncLoop.follow(
                             shards.first(),
-                            shard -> count.apply(shard).thenApply(counted -> {
-                                afterShard.run();
+                            shard -> count.apply(shard).thenCompose(counted -> {
                                 counted.missing.forEach((name, amount) -> missing.merge(name, amount, Long::sum));
-                                return Optional.ofNullable(counted.state.next()).map(shards::follow);
+                                return afterShard
+                                        .get()
+                                        .thenApply(x -> Optional.ofNullable(counted.state.next())
+                                                .map(shards::follow));
                             }))
                     .thenApply(x -> AttemptOutcome.done(missing))
                     .exceptionallyCompose(

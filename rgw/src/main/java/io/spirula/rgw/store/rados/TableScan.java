@@ -4,6 +4,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.OmapValues;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -23,6 +28,11 @@ final class TableScan {
     private Bytes after;
     private long bytes;
     private boolean more = true;
+    private boolean isAtNewShard;
+    private Instant completeUntil = Instant.MAX;
+
+    /** Whether the table's summary decides which further shards are read. */
+    boolean usesSummary;
 
     /**
      * Starts to collect a page of up to {@code max} entries of a section, from the given row and column on.
@@ -65,6 +75,7 @@ final class TableScan {
 
     /** Adds the entries read from one shard to the scan's result. Returns whether the result page has room for more. */
     boolean add(ShardOmapStore.Page page) {
+        isAtNewShard = false;
         revisions.add(page.revision());
         entries.ensureCapacity(entries.size() + page.pairs().size());
         boolean coversAll = page.pairs().isEmpty()
@@ -97,6 +108,7 @@ final class TableScan {
             more = false;
             return false;
         }
+        isAtNewShard = true;
         row = next.row();
         after = OmapKeys.before(section, row, Bytes.EMPTY);
         return entries.size() < max;
@@ -115,5 +127,29 @@ final class TableScan {
     Table.Page resultInShard(ShardOmapStore.Page page) {
         add(page);
         return new Table.Page(entries, more && page.state().covers(row));
+    }
+
+    boolean maySkipShards() {
+        return usesSummary && isAtNewShard;
+    }
+
+    /**
+     * Continues at a later row, or ends if that is null. Returns whether the scan continues.
+     *
+     * @param known the time up to which the skipped rows are known to have had no entries
+     */
+    boolean skipTo(@Nullable Bytes next, Instant known) {
+        revisions.add(TableRevision.UNKNOWN);
+        completeUntil = known.isBefore(completeUntil) ? known : completeUntil;
+        more = next != null;
+        if (next != null) {
+            row = next;
+            after = OmapKeys.before(section, row, Bytes.EMPTY);
+        }
+        return more;
+    }
+
+    Instant completeUntil() {
+        return completeUntil;
     }
 }

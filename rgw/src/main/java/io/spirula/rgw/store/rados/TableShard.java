@@ -1,6 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.rados.omap.ShardState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,5 +47,10 @@ final class TableShard {
             writer = new ShardWriteBatcher(context, shards, this);
         }
         return writer;
+    }
+
+    /** Returns whether this shard is the whole table if it has a state. Such a table has no summary. */
+    boolean isOnlyShard(ShardState assumed) {
+        return row.isEmpty() && assumed.next() == null;
     }
 }

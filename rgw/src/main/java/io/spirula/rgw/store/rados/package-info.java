@@ -3,9 +3,10 @@
  * range of rows each; the pieces of blobs are RADOS objects. A change of one row is one write operation on one object.
  * It works on any cluster of Ceph 16 or newer, because it needs no object class.
  *
- * <p>A shard's omap contains its {@link io.spirula.rgw.store.rados.ShardState}, which names the next shard. So the
+ * <p>A shard's omap contains its {@link io.spirula.rgw.store.rados.omap.ShardState}, which names the next shard. So the
  * shards of a table form a list that begins with an object of a fixed name. The first shard also lists all others, to
- * find them quickly; this shard directory may be stale.
+ * find them quickly; this shard directory is part of the {@linkplain io.spirula.rgw.store.rados.summary summary}, and
+ * may be stale.
  *
  * <p>A shard that has grown too large or too busy is split ({@link io.spirula.rgw.store.rados.ShardSplit}), and two
  * neighbours that have become small are merged ({@link io.spirula.rgw.store.rados.ShardMerge}). Both consist of

@@ -6,6 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.rados.omap.ShardState;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

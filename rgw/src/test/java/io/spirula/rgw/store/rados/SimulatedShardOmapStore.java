@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,6 +38,9 @@ final class SimulatedShardOmapStore implements ShardOmapStore {
 
     /** The number of requests so far. */
     int requests;
+
+    /** The number of pairs that listings have returned so far. */
+    long pairsRead;
 
     /** True while each write is carried out twice, as after a lost reply if the OSD has forgotten it. */
     boolean repeatsWrites;
@@ -134,13 +141,15 @@ final class SimulatedShardOmapStore implements ShardOmapStore {
 
     @Override
     public CompletableFuture<List<Page>> list(Bytes object, List<PageRequest> wanted) {
-        return request(() -> wanted.stream()
-                .map(w -> page(object, w.after(), w.prefix(), w.max()))
-                .toList());
+        return request(() -> {
+            NavigableMap<Bytes, Bytes> read = new TreeMap<>(omap(object));
+            return wanted.stream()
+                    .map(w -> page(object, read, w.after(), w.prefix(), w.max()))
+                    .toList();
+        });
     }
 
-    private Page page(Bytes object, Bytes after, Bytes prefix, int max) {
-        NavigableMap<Bytes, Bytes> omap = omap(object);
+    private Page page(Bytes object, NavigableMap<Bytes, Bytes> omap, Bytes after, Bytes prefix, int max) {
         List<Map.Entry<Bytes, Bytes>> found = new ArrayList<>();
         boolean more = false;
         for (Map.Entry<Bytes, Bytes> e : omap.tailMap(after, false).entrySet()) {
@@ -153,8 +162,13 @@ final class SimulatedShardOmapStore implements ShardOmapStore {
                 more = false;
             }
         }
-        NavigableMap<Bytes, Bytes> read = new TreeMap<>(omap);
-        return new Page(state(omap), found, more, () -> request(() -> read.equals(objects.get(object))));
+        pairsRead += found.size();
+        return new Page(
+                state(omap),
+                found,
+                more,
+                () -> request(() -> omap.equals(objects.get(object))),
+                reactor.clock().nanoTime() + 1);
     }
 
     @Override

@@ -8,9 +8,12 @@ import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreFormat;
+import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VirtualReactor;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,8 +67,10 @@ abstract class TableSimulation {
         final SimulatedShardOmapStore access;
         final Resharder resharder;
         final Table table;
+        final StoreRepair repair;
         final Random random;
         int clients;
+        StoreFormat format = StoreFormat.V0_2;
 
         Gateway(Random random) {
             this(random, SETTINGS);
@@ -76,8 +81,18 @@ abstract class TableSimulation {
             access = new SimulatedShardOmapStore(objects, reactor, random);
             resharder = new Resharder(reactor, random, settings);
             ShardMap map = new ShardMap(TABLE, access, random, settings.shardBytes());
-            table = new RadosTable(
-                    new RadosStoreContext(reactor, random, settings, resharder, () -> StoreFormat.V0_2), () -> map);
+            RadosStoreContext context = new RadosStoreContext(reactor, random, settings, resharder, () -> format);
+            table = new RadosTable(context, () -> map);
+            repair = new RadosStoreRepair(
+                    context,
+                    name -> new ShardMap(TABLE, access, random, settings.shardBytes()),
+                    name -> map,
+                    place -> {
+                        throw new AssertionError("a table needs no blobs");
+                    },
+                    () -> {
+                        throw new AssertionError("a table needs no OSD map");
+                    });
         }
 
         /** @param removals the share of changes that remove an object, in percent */

@@ -1,4 +1,4 @@
-package io.spirula.rgw.store.rados;
+package io.spirula.rgw.store.rados.omap;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -18,8 +18,12 @@ import java.util.random.RandomGenerator;
  *
  * @param weight the estimated size of the shard's entries: see {@link #weight}
  */
-record ShardCounters(long weight, Map<String, Long> counters) {
-    static final ShardCounters ZERO = new ShardCounters(0, Map.of());
+public record ShardCounters(long weight, Map<String, Long> counters) {
+    public static final ShardCounters ZERO = new ShardCounters(0, Map.of());
+
+    /** The read of the first page of a shard's tallies. */
+    public static final ShardOmapStore.PageRequest REQUEST =
+            new ShardOmapStore.PageRequest(OmapKeys.TALLIES, OmapKeys.TALLIES, ShardOmapStore.MAX_ENTRIES);
 
     /**
      * The overhead in bytes that each entry adds to a shard's estimated size, because many small omap entries also slow
@@ -30,21 +34,21 @@ record ShardCounters(long weight, Map<String, Long> counters) {
     private static final int NAME_BYTES = 8;
 
     /** Returns a random omap key for a new set of per-gateway counters in a shard. */
-    static Bytes newKey(RandomGenerator random) {
+    public static Bytes newKey(RandomGenerator random) {
         byte[] name = new byte[NAME_BYTES];
         random.nextBytes(name);
         return Bytes.concat(List.of(OmapKeys.TALLIES, Bytes.wrap(name)));
     }
 
-    static long weight(Bytes key, Bytes value) {
+    public static long weight(Bytes key, Bytes value) {
         return (long) ENTRY_WEIGHT + key.size() + value.size();
     }
 
-    ShardCounters plus(ShardCounters other) {
+    public ShardCounters plus(ShardCounters other) {
         return plus(other.weight, other.counters);
     }
 
-    ShardCounters plus(long moreWeight, Map<String, Long> more) {
+    public ShardCounters plus(long moreWeight, Map<String, Long> more) {
         Map<String, Long> sums = counters;
         if (!more.isEmpty()) {
             sums = new TreeMap<>(counters);
@@ -55,7 +59,7 @@ record ShardCounters(long weight, Map<String, Long> counters) {
         return new ShardCounters(weight + moreWeight, sums);
     }
 
-    Bytes encode() {
+    public Bytes encode() {
         return new Encoder(64)
                 .u64(weight)
                 .map(counters, (name, out) -> out.string(name), (sum, out) -> out.u64(sum))
@@ -67,11 +71,16 @@ record ShardCounters(long weight, Map<String, Long> counters) {
      *
      * @param value the stored value; empty if the key is missing
      */
-    static ShardCounters decode(Bytes value) {
+    public static ShardCounters decode(Bytes value) {
         if (value.isEmpty()) {
             return ZERO;
         }
         Decoder in = new Decoder(value);
         return new ShardCounters(in.u64(), in.map(Decoder::string, Decoder::u64));
+    }
+
+    /** Returns the sum of a page of tallies. */
+    public static ShardCounters sum(ShardOmapStore.Page tallies) {
+        return tallies.pairs().stream().map(pair -> decode(pair.getValue())).reduce(ZERO, ShardCounters::plus);
     }
 }

@@ -1,4 +1,4 @@
-package io.spirula.rgw.store.rados;
+package io.spirula.rgw.store.rados.omap;
 
 import io.spirula.common.encoding.Bytes;
 import java.util.List;
@@ -7,16 +7,16 @@ import java.util.List;
  * Encodes table values for an omap. An OSD's omap comparison treats a missing key like an empty value, so stored values
  * are never empty: a zero byte is prepended to a value that is empty or starts with a zero byte.
  */
-final class OmapValues {
+public final class OmapValues {
     private static final Bytes ZERO = Bytes.zeros(1);
 
     private OmapValues() {}
 
-    static Bytes encode(Bytes value) {
+    public static Bytes encode(Bytes value) {
         return value.isEmpty() || value.get(0) == 0 ? Bytes.concat(List.of(ZERO, value)) : value;
     }
 
-    static Bytes decode(Bytes stored) {
+    public static Bytes decode(Bytes stored) {
         return stored.get(0) == 0 ? stored.slice(1, stored.size() - 1) : stored;
     }
 }

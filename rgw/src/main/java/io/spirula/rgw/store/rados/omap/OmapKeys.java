@@ -1,4 +1,4 @@
-package io.spirula.rgw.store.rados;
+package io.spirula.rgw.store.rados.omap;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.CellAddress;
@@ -13,51 +13,54 @@ import io.spirula.rgw.store.TableSection;
  *
  * <p>Keys that start with a zero byte hold the storage driver's own metadata.
  */
-final class OmapKeys {
+public final class OmapKeys {
     /** The key of the {@link ShardState}. */
-    static final Bytes STATE = Bytes.of("\0s");
+    public static final Bytes STATE = Bytes.of("\0s");
     /** The key of a shard's first row, which gives the shard its place if the link to it is lost. */
-    static final Bytes FIRST_ROW = Bytes.of("\0r");
+    public static final Bytes FIRST_ROW = Bytes.of("\0r");
 
     /** The omap key prefix of a shard's counters, of which each gateway stores its own set ({@link ShardCounters}). */
-    static final Bytes TALLIES = Bytes.of("\0c");
+    public static final Bytes TALLIES = Bytes.of("\0c");
     /**
-     * The key prefix of the shard directory, which a table's first shard keeps and which lists all other shards. The
-     * rest of a key is a shard's first row.
+     * The key prefix of the list of shards that gateways of release 0.1 keep in a table's first shard. The rest of a
+     * key is a shard's first row.
      */
-    static final Bytes SHARDS = Bytes.of("\0d");
+    public static final Bytes SHARDS = Bytes.of("\0d");
+
+    /** The first omap key after that list. */
+    public static final Bytes END_OF_SHARDS = Bytes.of("\0e");
     /**
      * The omap key prefixes of the two logs that record writes while an index shard is being split (see
-     * {@link ShardSplit}). The prefix is followed by the key of the changed entry. The value is the entry's new value,
+     * {@code ShardSplit}). The prefix is followed by the key of the changed entry. The value is the entry's new value,
      * or empty if the entry was removed.
      */
-    static final Bytes FIRST_LOG = Bytes.of("\0l1");
+    public static final Bytes FIRST_LOG = Bytes.of("\0l1");
 
-    static final Bytes SECOND_LOG = Bytes.of("\0l2");
+    public static final Bytes SECOND_LOG = Bytes.of("\0l2");
     /** The first omap key after the two logs that record writes during a shard split. */
-    static final Bytes END_OF_LOGS = Bytes.of("\0m");
+    public static final Bytes END_OF_LOGS = Bytes.of("\0m");
     /**
      * The omap key that holds the state that a shard will have after a merge. It is set while the next shard is being
      * merged into this one.
      */
-    static final Bytes MERGED_STATE = Bytes.of("\0ms");
+    public static final Bytes MERGED_STATE = Bytes.of("\0ms");
     /** The omap key that holds the summed counters of the next shard while that shard is being merged into this one. */
-    static final Bytes MERGED_TALLY = Bytes.of("\0mt");
+    public static final Bytes MERGED_TALLY = Bytes.of("\0mt");
     /** The omap key that is set once a merge has copied all entries of the next shard into this one. */
-    static final Bytes MERGED_COMPLETELY = Bytes.of("\0mc");
+    public static final Bytes MERGED_COMPLETELY = Bytes.of("\0mc");
 
     /** The omap key that sorts after the storage driver's own metadata keys and before all table entries. */
-    static final Bytes BEFORE_ENTRIES = Bytes.wrap(new byte[] {0, (byte) 0xff});
+    public static final Bytes BEFORE_ENTRIES = Bytes.wrap(new byte[] {0, (byte) 0xff});
 
     private static final int ESCAPE = 1;
 
     private OmapKeys() {}
 
-    static Bytes of(Bytes row, CellAddress cell) {
+    public static Bytes of(Bytes row, CellAddress cell) {
         return of(cell.section().code(), row, cell.column());
     }
 
-    static Bytes of(byte section, Bytes row, Bytes column) {
+    public static Bytes of(byte section, Bytes row, Bytes column) {
         int escapes = 0;
         for (int i = 0; i < row.size(); i++) {
             if (isEscaped(row.get(i))) {
@@ -89,17 +92,17 @@ final class OmapKeys {
     }
 
     /** Returns the omap key to pass as {@code start_after} so that a listing begins with this entry. */
-    static Bytes before(byte section, Bytes row, Bytes column) {
+    public static Bytes before(byte section, Bytes row, Bytes column) {
         Bytes key = of(section, row, column);
         return key.slice(0, key.size() - 1);
     }
 
     /** Returns the first key that may belong to a later section. */
-    static Bytes endOf(TableSection section) {
+    public static Bytes endOf(TableSection section) {
         return Bytes.wrap(new byte[] {(byte) (section.code() + 1)});
     }
 
-    static Bytes row(Bytes key) {
+    public static Bytes row(Bytes key) {
         byte[] array = key.backingArray();
         int start = key.backingOffset();
         int end = 1;
@@ -126,7 +129,7 @@ final class OmapKeys {
         return Bytes.wrap(row);
     }
 
-    static Bytes column(Bytes key) {
+    public static Bytes column(Bytes key) {
         int start = endOfRow(key) + 1;
         return start == key.size() ? Bytes.EMPTY : key.slice(start, key.size() - 1 - start);
     }

@@ -1,4 +1,4 @@
-package io.spirula.rgw.store.rados;
+package io.spirula.rgw.store.rados.omap;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  *     and the new shard's object. For a merge: the first moving row and a unique name. For a seal: all rows, and a
  *     unique name for the attempt. For a rebuild: a unique name for the loss, and one for the attempt.
  */
-record ShardState(
+public record ShardState(
         Phase phase, @Nullable ShardRef next, @Nullable ShardRef moving) {
     /** A reference to a shard: its first row and the name of its RADOS object. */
-    record ShardRef(Bytes row, Bytes object) {
-        private static void encode(@Nullable ShardRef link, Encoder out) {
+    public record ShardRef(Bytes row, Bytes object) {
+        public static void encode(@Nullable ShardRef link, Encoder out) {
             out.bool(link != null);
             if (link != null) {
                 out.bytes(link.row).bytes(link.object);
             }
         }
 
-        private static @Nullable ShardRef decode(Decoder in) {
+        public static @Nullable ShardRef decode(Decoder in) {
             return in.bool() ? new ShardRef(in.name(), in.name()) : null;
         }
     }
@@ -35,7 +35,7 @@ record ShardState(
      * The phase of a shard in a split, a merge, or the sealing or removal of its table. The codes are part of the
      * stored format.
      */
-    enum Phase {
+    public enum Phase {
         /** Serves reads and writes. */
         OPEN(0),
         /**
@@ -94,11 +94,11 @@ record ShardState(
     private static final int FORMAT = 1;
 
     /** The state of the first shard in a new table, which contains all rows. */
-    static final ShardState INITIAL = new ShardState(Phase.OPEN, null, null);
+    public static final ShardState INITIAL = new ShardState(Phase.OPEN, null, null);
 
-    static final ShardState EMPTY_TARGET = new ShardState(Phase.FILLING, null, null);
+    public static final ShardState EMPTY_TARGET = new ShardState(Phase.FILLING, null, null);
 
-    boolean covers(Bytes row) {
+    public boolean covers(Bytes row) {
         return next == null || row.compareTo(next.row) < 0;
     }
 
@@ -107,7 +107,7 @@ record ShardState(
      *
      * @throws StoreException.Damaged if the row belongs to this shard, which is being rebuilt
      */
-    boolean serves(Bytes row, String table) {
+    public boolean serves(Bytes row, String table) {
         if (covers(row)) {
             requireIntact(table);
         }
@@ -115,7 +115,7 @@ record ShardState(
     }
 
     /** Throws {@link StoreException.Damaged} if the shard is being rebuilt. */
-    void requireIntact(String table) {
+    public void requireIntact(String table) {
         if (phase == Phase.REBUILDING) {
             throw new StoreException.Damaged("table '" + table + "': the rebuild of a lost shard has not ended");
         }
@@ -125,8 +125,8 @@ record ShardState(
         return phase != Phase.DROPPED && phase != Phase.REBUILDING && covers(row) && (isLogging() || !isMoving(row));
     }
 
-    boolean accepts(OmapChange commit) {
-        return isWritable(commit.row) && (phase != Phase.SEALED || !commit.isRefusedIfSealed);
+    public boolean accepts(Bytes row, boolean isRefusedIfSealed) {
+        return isWritable(row) && (phase != Phase.SEALED || !isRefusedIfSealed);
     }
 
     private boolean isMoving(Bytes row) {
@@ -134,8 +134,7 @@ record ShardState(
     }
 
     /** Returns the key prefix of the split log that must record writes to a row, or null if they are not logged. */
-    @Nullable
-    Bytes log(Bytes row) {
+    public @Nullable Bytes log(Bytes row) {
         if (!isLogging() || !isMoving(row)) {
             return null;
         }
@@ -146,17 +145,17 @@ record ShardState(
      * Returns whether the shard is in an early phase of a split. In these phases the rows that move to the new shard
      * still accept writes, which are logged for replay there.
      */
-    boolean isLogging() {
+    public boolean isLogging() {
         return phase == Phase.COPYING || phase == Phase.REPLAYING;
     }
 
     /** Returns whether both states belong to the same split or merge. */
-    boolean hasSameMove(ShardState other) {
+    public boolean hasSameMove(ShardState other) {
         return moving != null && moving.equals(other.moving);
     }
 
     /** Returns the same state in another phase. */
-    ShardState in(Phase other) {
+    public ShardState in(Phase other) {
         return new ShardState(other, next, moving);
     }
 
@@ -164,18 +163,18 @@ record ShardState(
      * Returns whether the shard is in the middle of a split, a merge, or the sealing of its table for removal. The
      * gateway that began the operation may have abandoned it.
      */
-    boolean isTransient() {
+    public boolean isTransient() {
         return phase != Phase.OPEN && phase != Phase.SEALED && phase != Phase.DROPPED && phase != Phase.REBUILDING;
     }
 
-    Bytes encode() {
+    public Bytes encode() {
         Encoder out = new Encoder(64).u8(FORMAT).u8(phase.code);
         ShardRef.encode(next, out);
         ShardRef.encode(moving, out);
         return out.toBytes();
     }
 
-    static ShardState decode(Bytes value) {
+    public static ShardState decode(Bytes value) {
         Decoder in = new Decoder(value);
         if (in.u8() != FORMAT) {
             throw new StoreException("a table was written by a newer release of the gateway");

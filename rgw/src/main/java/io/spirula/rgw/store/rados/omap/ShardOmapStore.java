@@ -1,4 +1,4 @@
-package io.spirula.rgw.store.rados;
+package io.spirula.rgw.store.rados.omap;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
@@ -18,13 +18,13 @@ import java.util.function.Predicate;
  * its entries. Reads and writes fail with {@link StoreException.TableOrBlobNotFound} if the object does not exist.
  * Reads fail with {@link StoreException.Damaged} if the OSD cannot read the object, or its state is missing or garbled.
  */
-interface ShardOmapStore {
+public interface ShardOmapStore {
     /** The most entries that an OSD returns by default: osd_max_omap_entries_per_request. */
     int MAX_ENTRIES = 1024;
 
     /** The result of reading omap keys of a shard: its state, and the values of the keys that exist. */
     record ReadResult(ShardState state, Map<Bytes, Bytes> byKey) {
-        Bytes get(Bytes key) {
+        public Bytes get(Bytes key) {
             return byKey.getOrDefault(key, Bytes.EMPTY);
         }
     }
@@ -32,8 +32,15 @@ interface ShardOmapStore {
     /**
      * One page of a shard's omap: the shard's state, key-value pairs in order, whether more follow, and the object's
      * revision.
+     *
+     * @param version a positive number that each write of the object raises
      */
-    record Page(ShardState state, List<Map.Entry<Bytes, Bytes>> pairs, boolean more, TableRevision revision) {}
+    record Page(
+            ShardState state,
+            List<Map.Entry<Bytes, Bytes>> pairs,
+            boolean more,
+            TableRevision revision,
+            long version) {}
 
     CompletableFuture<ReadResult> read(Bytes object, Collection<Bytes> keys);
 

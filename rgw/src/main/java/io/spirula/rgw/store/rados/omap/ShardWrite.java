@@ -1,4 +1,4 @@
-package io.spirula.rgw.store.rados;
+package io.spirula.rgw.store.rados.omap;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.TableSection;
@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** An atomic change of one shard's omap. It has no effect unless all expected values are there. */
-final class ShardWrite {
+public final class ShardWrite {
     /** Keys from {@code from} on and before {@code to}. */
-    record KeyRange(Bytes from, Bytes to) {}
+    public record KeyRange(Bytes from, Bytes to) {}
 
     private static final int MANY_VALUES = 64;
 
@@ -24,7 +24,7 @@ final class ShardWrite {
     private final List<KeyRange> removedRanges = new ArrayList<>();
 
     /** Returns a write with the precondition that the shard is in this state. */
-    static ShardWrite of(ShardState state) {
+    public static ShardWrite of(ShardState state) {
         return new ShardWrite().expect(OmapKeys.STATE, state.encode());
     }
 
@@ -33,49 +33,49 @@ final class ShardWrite {
      *
      * @param value the expected value; empty if the key must be missing
      */
-    ShardWrite expect(Bytes key, Bytes value) {
+    public ShardWrite expect(Bytes key, Bytes value) {
         expected.put(key, value);
         return this;
     }
 
-    ShardWrite expect(Map<Bytes, Bytes> pairs) {
+    public ShardWrite expect(Map<Bytes, Bytes> pairs) {
         expected.putAll(pairs);
         return this;
     }
 
-    ShardWrite put(Bytes key, Bytes value) {
+    public ShardWrite put(Bytes key, Bytes value) {
         values.put(key, value);
         return this;
     }
 
-    ShardWrite put(Map<Bytes, Bytes> pairs) {
+    public ShardWrite put(Map<Bytes, Bytes> pairs) {
         values.putAll(pairs);
         return this;
     }
 
-    ShardWrite state(ShardState state) {
+    public ShardWrite state(ShardState state) {
         return put(OmapKeys.STATE, state.encode());
     }
 
-    ShardWrite remove(Collection<Bytes> keys) {
+    public ShardWrite remove(Collection<Bytes> keys) {
         removed.addAll(keys);
         return this;
     }
 
-    ShardWrite removeRange(Bytes from, Bytes to) {
+    public ShardWrite removeRange(Bytes from, Bytes to) {
         removedRanges.add(new KeyRange(from, to));
         return this;
     }
 
     /** Removes the entries of all rows from this one on. */
-    ShardWrite removeRows(Bytes from) {
+    public ShardWrite removeRows(Bytes from) {
         for (TableSection section : TableSection.values()) {
             removeRange(OmapKeys.before(section.code(), from, Bytes.EMPTY), OmapKeys.endOf(section));
         }
         return this;
     }
 
-    Map<Bytes, Bytes> expected() {
+    public Map<Bytes, Bytes> expected() {
         return expected;
     }
 
@@ -84,18 +84,18 @@ final class ShardWrite {
      * from the storage driver's metadata keys, which sort first. The reason is that a Spirula OSD packs a batch into
      * omap pages, which list much faster, only if all keys of the batch sort after the existing pages.
      */
-    List<Map<Bytes, Bytes>> batches() {
+    public List<Map<Bytes, Bytes>> batches() {
         Stream<Map<Bytes, Bytes>> batches = values.size() < MANY_VALUES
                 ? Stream.of(values)
                 : Stream.of(values.headMap(OmapKeys.BEFORE_ENTRIES), values.tailMap(OmapKeys.BEFORE_ENTRIES));
         return batches.filter(batch -> !batch.isEmpty()).toList();
     }
 
-    List<Bytes> removed() {
+    public List<Bytes> removed() {
         return removed;
     }
 
-    List<KeyRange> removedRanges() {
+    public List<KeyRange> removedRanges() {
         return removedRanges;
     }
 }

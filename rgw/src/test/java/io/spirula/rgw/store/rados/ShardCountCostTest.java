@@ -1,0 +1,176 @@
+package io.spirula.rgw.store.rados;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.stream.ReactorLink;
+import io.spirula.it.support.Tier;
+import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.NewObjectMetadata;
+import io.spirula.rgw.gateway.ObjectListing;
+import io.spirula.rgw.gateway.Quota;
+import io.spirula.rgw.gateway.Versioning;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.repair.DamagedIndexMonitor;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.MemoryStore;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.rados.omap.OmapKeys;
+import io.spirula.rgw.store.rados.omap.ShardState;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Counts the index operations of requests and periodic tasks in a bucket of 50 shards, and in one of 5,000. */
+@Tag(Tier.CI)
+class ShardCountCostTest {
+    /** Gateways whose only bucket has its index in simulated shards. */
+    private static final class LargeBucket extends TableSimulation {
+        private final MemoryStore rest = new MemoryStore();
+        private final Random random = new Random(1);
+        private final List<Gateway> drivers = new ArrayList<>();
+        private final Map<String, Integer> costs = new TreeMap<>();
+        private final int shards;
+
+        LargeBucket(int shards) {
+            this.shards = shards;
+            for (int i = 0; i < shards; i++) {
+                ShardState state = new ShardState(
+                        ShardState.Phase.OPEN,
+                        i + 1 == shards ? null : new ShardState.ShardRef(row(i + 1), row(i + 1)),
+                        null);
+                objects.put(
+                        i == 0 ? ShardMap.firstObject(TABLE) : row(i),
+                        new TreeMap<>(Map.of(OmapKeys.STATE, state.encode())));
+            }
+        }
+
+        private static Bytes row(int shard) {
+            return Bytes.of("a" + (10_000 + shard));
+        }
+
+        private GatewayStore newDriver() {
+            Gateway driver = new Gateway(new Random(random.nextLong()), RadosStoreSettings.DEFAULT);
+            drivers.add(driver);
+            InvocationHandler handler = (proxy, method, args) -> switch (method.getName()) {
+                case "table" ->
+                    args[0].equals(GatewayStorageLayer.ROOT) ? rest.table(GatewayStorageLayer.ROOT) : driver.table;
+                case "repair" -> Optional.of(driver.repair);
+                default -> method.invoke(rest, args);
+            };
+            return (GatewayStore)
+                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {GatewayStore.class}, handler);
+        }
+
+        GatewayStorageLayer newGateway() {
+            return get(GatewayStorageLayer.open(
+                    newDriver(), reactor.clock(), random, Duration.ofHours(2), EncryptionSettings.DEFAULT));
+        }
+
+        Bucket create(GatewayStorageLayer gateway, int maxObjects) {
+            Bucket draft = new Bucket(
+                    "", "large", "", "anna", Instant.EPOCH, Versioning.SUSPENDED, false, Bytes.EMPTY, Map.of());
+            Bucket bucket = requireNonNull(get(gateway.buckets()
+                    .create(draft.withDocument(Quota.OF_BUCKET, new Quota(true, -1, maxObjects).text()))));
+            get(drivers.getFirst().repair.scrubNextShards(TABLE));
+            reactor.advance(Duration.ofMinutes(2));
+            return bucket;
+        }
+
+        void put(GatewayStorageLayer gateway, Bucket bucket, int count) {
+            NewObjectMetadata draft =
+                    new NewObjectMetadata(bucket.owner(), "STANDARD", 1, Bytes.EMPTY, Map.of(), Map::of);
+            for (int i = 0; i < count; i++) {
+                Bytes key = Bytes.of(row(random.nextInt(shards)).utf8() + random.nextLong());
+                get(gateway.objects(bucket).put(key, draft, ByteSource.of(Bytes.of("x")), present -> {}));
+            }
+        }
+
+        private void measure(String name, Runnable work) {
+            drivers.forEach(driver -> driver.access.requests = 0);
+            work.run();
+            costs.put(
+                    name,
+                    drivers.stream().mapToInt(driver -> driver.access.requests).sum());
+        }
+
+        Map<String, Integer> costs() {
+            GatewayStorageLayer first = newGateway();
+            Bucket bucket = create(first, 1_000_000);
+            get(first.objects(bucket)
+                    .uploads()
+                    .start(row(30), new NewObjectMetadata("", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of), ""));
+            for (String kind : List.of("warm", "fresh")) {
+                Supplier<GatewayStorageLayer> gateway = kind.equals("warm") ? () -> first : this::newGateway;
+                measure(kind + " PUTs", () -> {
+                    put(gateway.get(), bucket, 300);
+                    reactor.advance(Duration.ofSeconds(2));
+                });
+                measure(
+                        kind + " HeadBucket",
+                        () -> assertThat(get(gateway.get().buckets().recentUsage(bucket))
+                                        .objects())
+                                .isEqualTo(kind.equals("warm") ? 300 : 600));
+                for (String prefix : List.of("", "a1003")) {
+                    measure(
+                            kind + " uploads " + prefix,
+                            () -> assertThat(get(gateway.get()
+                                                    .objects(bucket)
+                                                    .uploads()
+                                                    .list(ObjectListing.Query.first(Bytes.of(prefix), 1000)))
+                                            .uploads())
+                                    .hasSize(1));
+                }
+            }
+            new DamagedIndexMonitor(first, drivers.getFirst().repair, reactor).start();
+            List.of(1, 2, 3).forEach(hour -> measure("idle hour " + hour, () -> idleForAnHour(first, bucket)));
+            assertThat(first.backgroundFailures()).isZero();
+            return costs;
+        }
+
+        private void idleForAnHour(GatewayStorageLayer gateway, Bucket bucket) {
+            get(gateway.garbageCollector().collectKnown());
+            for (int minute = 0; minute < 60; minute++) {
+                get(gateway.changeLog(bucket).list(Bytes.EMPTY, "", 1));
+                get(gateway.changeLog(bucket).listOfKey(Bytes.of("/"), "", 1));
+                get(gateway.index(bucket).scanSparse(ScanPosition.start(TableSection.PENDING), 1));
+                reactor.advance(Duration.ofMinutes(1));
+            }
+        }
+    }
+
+    @Test
+    void aHundredTimesTheShardsCostAtMostTwiceTheOperations() {
+        Map<String, Integer> few = new LargeBucket(50).costs();
+        Map<String, Integer> many = new LargeBucket(5000).costs();
+
+        few.forEach((name, cost) -> assertThat(many.get(name)).as(name).isLessThanOrEqualTo(2 * cost));
+    }
+
+    @Test
+    void aQuotaCountsTheUnpublishedWritesOfAllReactors() {
+        LargeBucket large = new LargeBucket(50);
+        GatewayStorageLayer main = large.newGateway();
+        Bucket bucket = large.create(main, 10);
+        large.put(main, bucket, 5);
+        large.put(main.onReactor(large.newDriver(), large.random, ReactorLink.NONE), bucket, 5);
+
+        assertThatThrownBy(() -> large.put(main, bucket, 1)).hasCauseInstanceOf(S3Exception.class);
+    }
+}
