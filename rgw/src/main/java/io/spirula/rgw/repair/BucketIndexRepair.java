@@ -7,6 +7,7 @@ import io.spirula.rgw.backtrace.BucketIndexFormat;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketIndexEntry;
+import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GarbageEntry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
@@ -78,8 +79,15 @@ public record BucketIndexRepair(GatewayStorageLayer gateway, Bucket bucket, Repa
                         .thenCompose(ranges -> ranges.isEmpty()
                                 ? CompletableFuture.completedFuture(RebuildResult.NONE)
                                 : rebuild(store, ranges))
-                        .thenCompose(result ->
-                                gateway.store().dropTable(bucket.rebuildTable()).thenApply(x -> result)));
+                        .thenCompose(result -> gateway.store()
+                                .dropTable(bucket.rebuildTable())
+                                .thenCompose(x -> store.driver()
+                                        .giveUpSegments(
+                                                bucket.table(),
+                                                discardUnreadable,
+                                                () -> reportLostEntries()
+                                                        .exceptionally(BucketRegistry.ifRemoved(false))))
+                                .thenApply(x -> result)));
     }
 
     /** Corrects the bucket's counters, and ends the report of lost entries. */

@@ -1,6 +1,7 @@
 package io.spirula.rgw.repair;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
@@ -113,6 +114,12 @@ public final class DamagedIndexMonitor {
                         "count the entries of the index of bucket " + bucket.name(),
                         () -> repair(bucket)
                                 .findLostEntries(pace)
+                                .whenComplete((found, error) -> {
+                                    if (error != null
+                                            && Futures.cause(error) instanceof StoreException.Damaged damage) {
+                                        suspect(bucket, damage);
+                                    }
+                                })
                                 .thenCompose(found -> found
                                         ? repair(bucket).reportLostEntries()
                                         : CompletableFuture.completedFuture(false))

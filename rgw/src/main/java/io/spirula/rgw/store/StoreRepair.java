@@ -103,6 +103,16 @@ public interface StoreRepair {
     CompletableFuture<List<RangeRebuild>> beginRebuild(String table, boolean discardUnreadable, Runnable afterShard);
 
     /**
+     * Replaces the damaged overflow segments of a table with empty ones. Their noncurrent versions are then lost
+     * entries.
+     *
+     * @param discardUnreadable as for {@link #beginRebuild}
+     * @param beforeLoss records the loss before a segment is replaced
+     */
+    CompletableFuture<Void> giveUpSegments(
+            String table, boolean discardUnreadable, Supplier<CompletableFuture<?>> beforeLoss);
+
+    /**
      * Sets counters of a table to the sums over its entries. Writes to a shard wait while that shard is counted.
      *
      * @param amounts returns the amounts that the value of an entry adds to the counters, for each counted section

@@ -9,6 +9,10 @@ public enum TableSection {
     CURRENT('c'),
     /** The older versions of an object, newest first. */
     VERSION('v'),
+    /** The RADOS driver's references to overflow segments, which hold further entries of {@link #VERSION}. */
+    SEGMENT('o'),
+    /** The RADOS driver's state of a row with overflow segments. */
+    SEGMENT_STATE('x'),
     /** The sort keys of imported versions, by the ids that these have kept. Other versions' ids are their sort keys. */
     VERSION_ID('i'),
     /**

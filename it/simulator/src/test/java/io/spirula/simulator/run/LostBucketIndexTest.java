@@ -920,6 +920,29 @@ class LostBucketIndexTest {
         assertAllReadable(s3);
     }
 
+    @Test
+    void theVersionsOfALostOverflowSegmentCanBeRestored() {
+        setVersioning("Enabled");
+        Map<String, Bytes> versions = new TreeMap<>();
+        IntStream.range(0, 60).forEach(i -> versions.put(put("key"), requireNonNull(stored.get("key"))));
+        simulation.runFor(Duration.ofSeconds(1));
+        lose(names(GatewayPools.INDEX).stream()
+                .filter(name -> name.contains("+"))
+                .limit(1)
+                .toList());
+
+        s3.send("GET", "/bkt?versions").expect(503, "a listing");
+        assertThat(s3.check()).contains("damaged_ranges");
+        assertThat(s3.check("fix")).contains("missing_in_index");
+        s3.check("fix", "doubtful=restore");
+
+        versions.forEach((id, data) -> {
+            assertThat(s3.send("GET", "/bkt/key?versionId=" + id).body()).isEqualTo(data);
+            s3.send("DELETE", "/bkt/key?versionId=" + id).expect(204, "a DELETE");
+        });
+        s3.send("DELETE", "/bkt").expect(204, "the bucket's deletion");
+    }
+
     private void loseCurrentEntry(String key) {
         AsyncIoCtx index = pool(GatewayPools.INDEX);
         names(GatewayPools.INDEX)

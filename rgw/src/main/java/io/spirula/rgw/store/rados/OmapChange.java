@@ -34,7 +34,7 @@ final class OmapChange {
      * The number of bytes by which this change grows the index shard's estimated size ({@link ShardCounters#weight}).
      * It is an overestimate if the change overwrites values that it does not list as preconditions.
      */
-    final long weight;
+    long weight;
 
     /** The size of all values together. */
     final long bytes;
@@ -105,5 +105,24 @@ final class OmapChange {
     /** Returns whether this change must be announced before it is sent to a shard in this state. */
     boolean awaitsAnnouncement(TableShard shard, ShardState state) {
         return isUnannounced && !shard.isOnlyShard(state);
+    }
+
+    /** Returns a change of a row's stored pairs. An empty value stands for a missing key. */
+    static OmapChange ofStored(Bytes row, Map<Bytes, Bytes> expected, Map<Bytes, Bytes> values) {
+        OmapChange change = new OmapChange(new RowCompareAndSet(row));
+        change.expected.putAll(expected);
+        values.forEach((key, value) -> {
+            change.weight += weight(key, value) - weight(key, expected.getOrDefault(key, Bytes.EMPTY));
+            if (value.isEmpty()) {
+                change.removed.add(key);
+            } else {
+                change.values.put(key, value);
+            }
+        });
+        return change;
+    }
+
+    static long weight(Bytes key, Bytes value) {
+        return value.isEmpty() ? 0 : ShardCounters.weight(key, value);
     }
 }

@@ -10,6 +10,8 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.ShardInspection.DamagedShard;
+import io.spirula.rgw.store.rados.overflow.SegmentInventory;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Finds and replaces damaged shards on RADOS. The attributes of a blob are the extended attributes of its first piece.
@@ -47,16 +50,28 @@ record RadosStoreRepair(
     public CompletableFuture<Boolean> isDamagedAt(String table, Bytes row, boolean deep) {
         return damagedRow(() -> {
                     ShardMap shards = shardMap.apply(table);
-                    return new ShardRoutedCall<Boolean>(
+                    return new ShardRoutedCall<Bytes>(
                                     shards,
                                     row,
                                     context,
                                     shard -> ShardInspection.read(shards, shard, deep)
                                             .thenApply(state -> {
                                                 context.resharder().recordState(shards, shard, state);
-                                                return AttemptOutcome.doneIf(state.serves(row, table), true);
+                                                return AttemptOutcome.doneIf(state.serves(row, table), shard.object);
                                             }))
-                            .start();
+                            .start()
+                            .thenCompose(object -> deep
+                                    ? new SegmentInventory(shards.objects())
+                                            .findDamage(object)
+                                            // The shard may have been merged since.
+                                            .exceptionallyCompose(RadosErrors.ifMissing(
+                                                    () -> CompletableFuture.completedFuture(List.of())))
+                                    : CompletableFuture.completedFuture(List.of()))
+                            .thenAccept(segments -> {
+                                if (!segments.isEmpty()) {
+                                    throw new StoreException.Damaged("an overflow segment is damaged", row);
+                                }
+                            });
                 })
                 .thenApply(Optional::isPresent);
     }
@@ -79,8 +94,36 @@ record RadosStoreRepair(
 
     @Override
     public CompletableFuture<List<DamagedRange>> findDamage(String table, Runnable afterShard) {
-        return context.call(() -> inspection(table, true, afterShard).findAll())
-                .thenApply(found -> found.stream().map(DamagedShard::range).toList());
+        return context.call(() -> {
+            ShardInspection inspection = inspection(table, true, afterShard).withSegments();
+            return inspection
+                    .findAll()
+                    .thenApply(found -> Stream.concat(
+                                    found.stream().map(DamagedShard::range),
+                                    inspection.damagedSegments().stream().map(SegmentInventory.DamagedSegment::range))
+                            .distinct()
+                            .sorted(Comparator.comparing(DamagedRange::from))
+                            .toList());
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> giveUpSegments(
+            String table, boolean discardUnreadable, Supplier<CompletableFuture<?>> beforeLoss) {
+        return context.call(() -> {
+            ShardMap shards = newShardMap.apply(table);
+            ShardInspection inspection = inspection(table, false, () -> {}).withSegments();
+            return inspection
+                    .findAll()
+                    .thenCompose(found -> AsyncLoop.each(
+                            inspection.damagedSegments(),
+                            damaged -> (discardUnreadable || damaged.kind() == DamageKind.LOST
+                                            ? CompletableFuture.allOf()
+                                            : requireEmpty(
+                                                    shards, damaged.segment().object()))
+                                    .thenCompose(x -> beforeLoss.get())
+                                    .thenCompose(x -> new SegmentInventory(shards.objects()).giveUp(damaged))));
+        });
     }
 
     @Override
@@ -124,8 +167,15 @@ record RadosStoreRepair(
                 return AsyncLoop.each(discardUnreadable ? Set.of() : unreadable, object -> requireEmpty(shards, object))
                         .thenCompose(x -> AsyncLoop.each(unreadable, shards.objects()::discard))
                         .thenCompose(x -> AsyncLoop.each(abandoned, shards.objects()::discard))
-                        .thenCompose(
-                                x -> AsyncLoop.map(found, damaged -> ShardRebuild.begin(shards, damaged, shardBytes)));
+                        .thenCompose(x -> new SegmentInventory(shards.objects())
+                                .orphansIn(
+                                        table,
+                                        found.stream().map(DamagedShard::range).toList()))
+                        // Only the replacement of the shards proves that nothing refers to these segments.
+                        .thenCompose(orphans -> AsyncLoop.map(
+                                        found, damaged -> ShardRebuild.begin(shards, damaged, shardBytes))
+                                .thenCompose(ranges -> AsyncLoop.each(orphans, shards.objects()::discard)
+                                        .thenApply(x -> ranges)));
             });
         });
     }

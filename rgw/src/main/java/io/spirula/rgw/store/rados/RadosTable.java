@@ -223,17 +223,20 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
                                 next == null ? null : next.row());
                         shards.entryBytes.put(TableSection.CURRENT, current.entryBytes());
                         shards.entryBytes.put(TableSection.VERSION, noncurrent.entryBytes());
-                        return AttemptOutcome.done(page);
+                        return AttemptOutcome.done(noncurrent.withoutTombstone(page));
                     }));
         });
     }
 
     @Override
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
-        return context.call(() -> commit(map.get(), new OmapChange(change)));
+        return context.call(() -> {
+            ShardMap shards = map.get();
+            return new OverflowCommit(context, shards, change, stored -> commit(shards, stored)).run();
+        });
     }
 
-    private CompletableFuture<Boolean> commit(ShardMap shards, OmapChange commit) {
+    CompletableFuture<Boolean> commit(ShardMap shards, OmapChange commit) {
         // An empty result means that the table has several shards, so that the change must be announced first.
         return this.<Optional<Boolean>>onShard(shards, commit.row, shard -> {
                     ShardState state = shard.state;

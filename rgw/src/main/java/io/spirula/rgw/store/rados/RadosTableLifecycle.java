@@ -10,6 +10,7 @@ import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.rgw.store.rados.omap.ShardState.Phase;
 import io.spirula.rgw.store.rados.omap.ShardState.ShardRef;
 import io.spirula.rgw.store.rados.omap.ShardWrite;
+import io.spirula.rgw.store.rados.overflow.SegmentInventory;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -41,9 +42,11 @@ record RadosTableLifecycle(ShardOmapStore objects, Bytes first) {
                 .exceptionallyCompose(RadosErrors.ifMissing(this::create)); // it was dropped since
     }
 
-    /** Removes the table. A table of one shard needs one operation. */
+    /** Removes the table. A table of one shard without overflow segments needs one write. */
     CompletableFuture<Void> drop() {
-        return objects.remove(first, ShardState.INITIAL)
+        return segments(first)
+                .thenCompose(found ->
+                        found.isEmpty() ? objects.remove(first, ShardState.INITIAL) : ShortCircuitSteps.done(false))
                 .thenCompose(removed -> removed ? CompletableFuture.allOf() : dropAll())
                 .exceptionallyCompose(RadosErrors.ifMissing(CompletableFuture::allOf));
     }
@@ -64,7 +67,28 @@ record RadosTableLifecycle(ShardOmapStore objects, Bytes first) {
                             .forEach(link -> found.add(link.object()));
                     return !found.isEmpty();
                 }))
-                .thenCompose(v -> AsyncLoop.each(marked, shard -> objects.remove(shard.object, shard.state)));
+                .thenCompose(v -> AsyncLoop.each(
+                        marked,
+                        shard -> segments(shard.object)
+                                .thenCompose(names -> removeSegments(shard, names))
+                                .thenCompose(x -> objects.remove(shard.object, shard.state))));
+    }
+
+    /** Removes segments that were listed in a shard, unless the table has been created again since it was marked. */
+    private CompletableFuture<Void> removeSegments(DroppedShard shard, List<Bytes> names) {
+        return names.isEmpty()
+                ? CompletableFuture.allOf()
+                : objects.state(shard.object)
+                        .thenCompose(state -> AsyncLoop.each(
+                                state.phase() == Phase.DROPPED ? names : List.<Bytes>of(), objects::discard));
+    }
+
+    /** Returns the overflow segments of a shard, as far as it can be read. */
+    private CompletableFuture<List<Bytes>> segments(Bytes shard) {
+        return new SegmentInventory(objects)
+                .objectsOf(shard)
+                .exceptionallyCompose(FutureFailures.on(
+                        StoreException.Damaged.class, () -> CompletableFuture.completedFuture(List.of())));
     }
 
     /**

@@ -161,7 +161,7 @@ final class Resharder {
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> {
                     if (!before.row.isEmpty()) {
                         shards.forgetState(before); // Its cached link would lead here again.
-return handleMissingShard(shards, before).thenApply(lost -> false);
+                        return handleMissingShard(shards, before).thenApply(lost -> false);
                     }
                     shards.reset();
                     return ShortCircuitSteps.done(false);
@@ -222,8 +222,11 @@ return handleMissingShard(shards, before).thenApply(lost -> false);
                 .shard(shard.object)
                 .thenCompose(sum -> {
                     long size = sum.tally().weight();
-                    if (size < limit || sum.state().phase() != Phase.OPEN) {
-                        shard.bytesUntilSplitCheck = Math.max(limit / 64, (limit - size) / 4);
+                    shard.indivisibleBytes = size < limit ? 0 : Math.min(size, shard.indivisibleBytes);
+                    // Reading a shard of one row again only when it has doubled keeps the cost of a write constant.
+                    long due = Math.max(limit, 2 * shard.indivisibleBytes);
+                    if (size < due || sum.state().phase() != Phase.OPEN || shard.isSpilling()) {
+                        shard.bytesUntilSplitCheck = Math.max(limit / 64, Math.min(limit, due - size) / 4);
                         return ShortCircuitSteps.done(false);
                     }
                     return new ShardSplit(random, shards, shard).split(sum.state(), size, limit);

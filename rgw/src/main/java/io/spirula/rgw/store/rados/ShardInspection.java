@@ -10,6 +10,7 @@ import io.spirula.rgw.store.StoreRepair.DamagedRange;
 import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.rgw.store.rados.omap.ShardState.Phase;
 import io.spirula.rgw.store.rados.omap.ShardState.ShardRef;
+import io.spirula.rgw.store.rados.overflow.SegmentInventory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,9 @@ final class ShardInspection {
     private final boolean deep;
     private final Runnable afterShard;
     private final List<DamagedShard> damaged = new ArrayList<>();
+    private final List<SegmentInventory.DamagedSegment> segments = new ArrayList<>();
     private @Nullable CompletableFuture<ShardSearch> search;
+    private boolean readsSegments;
 
     /**
      * Prepares a walk.
@@ -73,6 +76,7 @@ final class ShardInspection {
             }
             shards.reset();
             damaged.clear();
+            segments.clear();
             search = null;
             return AsyncLoop.iterate(shards.first(), shard -> visit(shard, toTheEnd));
         });
@@ -82,6 +86,7 @@ final class ShardInspection {
             TableShard shard, boolean toTheEnd) {
         afterShard.run();
         return read(shards, shard, deep)
+                .thenCompose(state -> readSegments(shard).thenApply(x -> state))
                 .thenApply(state -> {
                     if (state.phase() == Phase.REBUILDING) {
                         damaged.add(new DamagedShard(shard.link(), state.next(), DamageKind.REBUILDING));
@@ -122,5 +127,23 @@ final class ShardInspection {
 
     private LoopStep<TableShard, AttemptOutcome<List<DamagedShard>>> continueAt(@Nullable ShardRef next) {
         return next == null ? LoopStep.last(AttemptOutcome.done(damaged)) : LoopStep.next(shards.follow(next));
+    }
+
+    /** Makes the walk read the overflow segments, too. */
+    ShardInspection withSegments() {
+        readsSegments = true;
+        return this;
+    }
+
+    List<SegmentInventory.DamagedSegment> damagedSegments() {
+        return segments;
+    }
+
+    private CompletableFuture<Void> readSegments(TableShard shard) {
+        return readsSegments
+                ? new SegmentInventory(shards.objects())
+                        .findDamage(shard.object)
+                        .thenAccept(segments::addAll)
+                : CompletableFuture.allOf();
     }
 }

@@ -10,6 +10,7 @@ import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.rgw.store.rados.omap.ShardWrite;
+import io.spirula.rgw.store.rados.overflow.OverflowOmapStore;
 import io.spirula.rgw.store.rados.summary.ShardDirectory;
 import io.spirula.rgw.store.rados.summary.ShardSummary;
 import io.spirula.rgw.store.rados.summary.SummaryContext;
@@ -41,7 +42,7 @@ final class ShardMap {
     private static final int LARGE_PAGE = 512;
 
     final String table;
-    private final ShardOmapStore objects;
+    private final OverflowOmapStore objects;
     private final RandomGenerator random;
     private final long shardBytes;
     private final NavigableMap<Bytes, TableShard> shards = new TreeMap<>();
@@ -65,7 +66,7 @@ final class ShardMap {
 
     ShardMap(String table, ShardOmapStore objects, RandomGenerator random, long shardBytes) {
         this.table = table;
-        this.objects = objects;
+        this.objects = new OverflowOmapStore(objects);
         this.random = random;
         this.shardBytes = shardBytes;
         directory = new ShardDirectory(objects, firstObject(table));
@@ -104,7 +105,7 @@ final class ShardMap {
                 found -> found.intact().forEach((row, object) -> learn(new ShardState.ShardRef(row, object))));
     }
 
-    ShardOmapStore objects() {
+    OverflowOmapStore objects() {
         return objects;
     }
 
@@ -171,10 +172,12 @@ final class ShardMap {
     }
 
     void forgetState(TableShard shard) {
-if (shards.remove(shard.row, shard)) { add(shard.link(), null); }
-}
+        if (shards.remove(shard.row, shard)) {
+            add(shard.link(), null);
+        }
+    }
 
-/** Adds a shard that may no longer exist, unless one with its first row is cached. */
+    /** Adds a shard that may no longer exist, unless one with its first row is cached. */
     void learn(ShardState.ShardRef link) {
         if (!shards.containsKey(link.row())) {
             add(link, null);

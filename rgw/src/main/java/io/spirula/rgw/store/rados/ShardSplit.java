@@ -45,7 +45,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardOmapStore object
 
     /**
      * Splits an open shard at its median row. If the shard turns out to be below the limit, only corrects its size
-     * estimate.
+     * estimate. If the versions of one row take half of the limit, spills them to overflow segments instead.
      *
      * @param presumed the shard's estimated size in bytes, from its counters
      * @param limit the size in bytes at which a shard is split
@@ -55,7 +55,10 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardOmapStore object
         SplitPointFinder middle = new SplitPointFinder(limit / SAMPLES);
         return AsyncLoop.whileTrue(() -> reader.next().thenApply(middle::add)).thenCompose(v -> {
             Bytes row = middle.get();
-            if (row == null || middle.weight() < limit) {
+            Bytes large = middle.rowOfVersions(limit / 2);
+            boolean needsSplit = middle.weight() >= limit && (large == null || !shard.spill(large));
+            shard.indivisibleBytes = needsSplit && row == null ? middle.weight() : 0;
+            if (row == null || !needsSplit) {
                 // The estimate may be too high, because changes do not always know what they replace.
                 return objects.write(shard.object, change(state, state, middle.weight() - presumed));
             }

@@ -160,6 +160,7 @@ final class ShardWriteBatcher {
         keys.add(tallyKey);
         batch.forEach(commit -> keys.addAll(commit.expected.keySet()));
         shards.objects()
+                .stored()
                 .read(shard.object, keys)
                 .thenAccept(found -> {
                     context.resharder().recordState(shards, shard, found.state());

@@ -158,7 +158,8 @@ record TableRecount(
                 .listAll(
                         shard.object,
                         Bytes.wrap(new byte[] {section.code()}),
-                        page -> page.pairs()
+                        page -> page.pairs().stream()
+                                .filter(pair -> !pair.getValue().equals(OmapValues.TOMBSTONE))
                                 .forEach(pair -> Objects.requireNonNull(amounts.get(section))
                                         .apply(OmapValues.decode(pair.getValue()))
                                         .forEach((name, amount) -> missing.merge(name, amount, Long::sum))));

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.store.VersionPage;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.OmapValues;
 import io.spirula.rgw.store.rados.omap.ShardOmapStore;
@@ -11,6 +12,7 @@ import io.spirula.rgw.store.rados.omap.ShardState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ final class TableScan {
     private long bytes;
     private boolean more = true;
     private boolean isAtNewShard;
+    private Table.@Nullable Entry tombstone;
     private Instant completeUntil = Instant.MAX;
 
     /** Whether the table's summary decides which further shards are read. */
@@ -87,6 +90,12 @@ final class TableScan {
             }
             // Most keys consist of the section's code, the row and a zero byte.
             Bytes column = e.getKey().size() == entryRow.size() + 2 ? Bytes.EMPTY : OmapKeys.column(e.getKey());
+            if (e.getValue().equals(OmapValues.TOMBSTONE)) {
+                tombstone = new Table.Entry(entryRow, column, Bytes.EMPTY);
+                row = entryRow;
+                after = e.getKey();
+                continue;
+            }
             Bytes value = OmapValues.decode(e.getValue());
             entries.add(new Table.Entry(entryRow, column, value));
             bytes += (long) entryRow.size() + column.size() + value.size();
@@ -126,7 +135,20 @@ final class TableScan {
     /** Returns the result of a single omap read, as if the section ended with that shard. */
     Table.Page resultInShard(ShardOmapStore.Page page) {
         add(page);
-        return new Table.Page(entries, more && page.state().covers(row));
+        return new Table.Page(
+                tombstone == null ? entries : List.of(tombstone),
+                more && page.state().covers(row));
+    }
+
+    /** Removes the entry with which {@link #resultInShard} has marked the end of a range without live versions. */
+    VersionPage withoutTombstone(VersionPage page) {
+        return tombstone == null
+                ? page
+                : new VersionPage(
+                        page.entries().stream()
+                                .filter(entry -> !entry.equals(tombstone))
+                                .toList(),
+                        page.next());
     }
 
     boolean maySkipShards() {

@@ -16,6 +16,10 @@ final class TableShard {
     ShardState state;
 
     private @Nullable ShardWriteBatcher writer;
+    private @Nullable ShardCompactor compactor;
+
+    /** The size in bytes at which the shard was last read and could not be split; 0 if it has been small since. */
+    long indivisibleBytes;
 
     /** The estimated bytes that this gateway may still add before it checks whether the shard must be split. */
     long bytesUntilSplitCheck;
@@ -45,6 +49,7 @@ final class TableShard {
     ShardWriteBatcher writer(RadosStoreContext context, ShardMap shards) {
         if (writer == null) {
             writer = new ShardWriteBatcher(context, shards, this);
+            compactor = compactor(context, shards);
         }
         return writer;
     }
@@ -52,5 +57,21 @@ final class TableShard {
     /** Returns whether this shard is the whole table if it has a state. Such a table has no summary. */
     boolean isOnlyShard(ShardState assumed) {
         return row.isEmpty() && assumed.next() == null;
+    }
+
+    ShardCompactor compactor(RadosStoreContext context, ShardMap shards) {
+        if (compactor == null) {
+            compactor = new ShardCompactor(context, shards);
+        }
+        return compactor;
+    }
+
+    /** Calls {@link ShardCompactor#spill} if this reactor writes to the shard, and returns false otherwise. */
+    boolean spill(Bytes largeRow) {
+        return compactor != null && compactor.spill(largeRow);
+    }
+
+    boolean isSpilling() {
+        return compactor != null && compactor.isSpilling();
     }
 }

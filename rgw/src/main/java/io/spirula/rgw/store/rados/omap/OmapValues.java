@@ -8,6 +8,9 @@ import java.util.List;
  * are never empty: a zero byte is prepended to a value that is empty or starts with a zero byte.
  */
 public final class OmapValues {
+    /** The stored value that hides an entry of an overflow segment. No table value is encoded like this. */
+    public static final Bytes TOMBSTONE = Bytes.wrap(new byte[] {0, 1});
+
     private static final Bytes ZERO = Bytes.zeros(1);
 
     private OmapValues() {}
