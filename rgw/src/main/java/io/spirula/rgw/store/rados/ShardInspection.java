@@ -88,6 +88,7 @@ final class ShardInspection {
         return read(shards, shard, deep)
                 .thenCompose(state -> readSegments(shard).thenApply(x -> state))
                 .thenApply(state -> {
+                    shard.state = state; // If the next shard is missing, this link proves its loss.
                     if (state.phase() == Phase.REBUILDING) {
                         damaged.add(new DamagedShard(shard.link(), state.next(), DamageKind.REBUILDING));
                     }

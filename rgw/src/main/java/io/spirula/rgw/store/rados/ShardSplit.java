@@ -57,7 +57,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardOmapStore object
             Bytes row = middle.get();
             Bytes large = middle.rowOfVersions(limit / 2);
             boolean needsSplit = middle.weight() >= limit && (large == null || !shard.spill(large));
-            shard.indivisibleBytes = needsSplit && row == null ? middle.weight() : 0;
+            shard.indivisibleBytes = row == null && middle.weight() >= limit ? middle.weight() : 0;
             if (row == null || !needsSplit) {
                 // The estimate may be too high, because changes do not always know what they replace.
                 return objects.write(shard.object, change(state, state, middle.weight() - presumed));

@@ -58,6 +58,7 @@ final class TableCountersReader {
         ShardCountersReader.ShardTotals known = sums.get(shard.object);
         return (known == null ? read(shard) : CompletableFuture.completedFuture(known)).thenApply(sum -> {
             sum.state().requireIntact(shards.table);
+            shard.state = sum.state(); // If the next shard is missing, this link proves its loss.
             total = total.plus(sum.tally());
             ShardState.ShardRef next = sum.state().next();
             return next == null ? LoopStep.last(AttemptOutcome.done(total)) : LoopStep.next(shards.follow(next));

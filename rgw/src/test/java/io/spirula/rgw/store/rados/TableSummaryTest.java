@@ -2,6 +2,7 @@ package io.spirula.rgw.store.rados;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.spirula.common.encoding.Bytes;
@@ -12,6 +13,7 @@ import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.SparseScanTable;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreFormat;
+import io.spirula.rgw.store.StoreRepair;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.ShardState;
@@ -180,5 +182,21 @@ class TableSummaryTest extends TableSimulation {
         assertThat(get(gateway.repair.isDamagedAt(TABLE, damage.row(), false))).isTrue();
         get(gateway.repair.scrubNextShards(TABLE));
         assertThat(get(gateway.repair.scrubNextShards(TABLE))).contains(damage.row());
+    }
+
+    @Test
+    void aLostShardIsFoundAlthoughTheSummaryLacksItsPredecessor() {
+        Gateway gateway = loaded(1, StoreFormat.V0_2);
+        ShardMap unpublished = new ShardMap(TABLE, gateway.access, gateway.random, SETTINGS.shardBytes());
+        for (String row : List.of("02", "01")) {
+            get(new ShardSplit(gateway.random, unpublished, unpublished.first())
+                    .splitAt(state(unpublished.first().object), Bytes.of("+" + row)));
+        }
+        objects.remove(unpublished.find(Bytes.of("+02")).object);
+
+        assertThat(get(gateway.repair.findDamage(TABLE, () -> {})))
+                .extracting(StoreRepair.DamagedRange::from)
+                .containsExactly(Bytes.of("+02"));
+        assertThatThrownBy(() -> get(gateway.table.counters())).hasCauseInstanceOf(StoreException.Damaged.class);
     }
 }

@@ -9,6 +9,7 @@ import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +138,7 @@ final class SummaryEdit {
         for (ShardSummary record : added()) {
             record.counters().forEach((name, amount) -> counters.merge(name, amount, Long::sum));
             record.pairs().forEach((key, value) -> {
-                if (!value.equals(obsolete.remove(key))) {
+                if (!Objects.equals(value, obsolete.remove(key))) {
                     write.put(key, value);
                 }
             });
