@@ -8,11 +8,13 @@ import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.pack.ConversionProgress;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.Summarized;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
@@ -111,7 +113,7 @@ public final class BucketRegistry {
             // The table is listed as new until the bucket exists, so that a crash in between leaves nothing behind.
             Bytes value = Bucket.CODEC.toBytes(bucket);
             return table.commit(new RowCompareAndSet(ROW).put(listed(NEW, bucket), value))
-                    .thenCompose(x -> CompletableFuture.allOf(store.createTable(bucket.table()), evictNamesake(bucket)))
+                    .thenCompose(x -> CompletableFuture.allOf(createIndex(bucket), evictNamesake(bucket)))
                     .thenCompose(x -> table.commit(new RowCompareAndSet(ROW)
                             .replace(cell, null, value)
                             .put(owned(bucket), Bytes.EMPTY)
@@ -120,6 +122,15 @@ public final class BucketRegistry {
                             ? CompletableFuture.completedFuture(bucket)
                             : abandon(bucket).thenApply(x -> null));
         });
+    }
+
+    /** Creates the index of a new bucket, which in the format 0.2 has nothing to convert. */
+    private CompletableFuture<Boolean> createIndex(Bucket bucket) {
+        boolean hasNotes = store.format().includes(StoreFormat.V0_2);
+        return store.createTable(bucket.table())
+                .thenCompose(unused -> hasNotes
+                        ? new ConversionProgress(store.table(bucket.table())).save(null, ConversionProgress.DONE)
+                        : CompletableFuture.completedFuture(false));
     }
 
     /**

@@ -75,15 +75,7 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
 
     /** Collects the garbage that is due, but reads only the shards that are known to list some. */
     public CompletableFuture<Result> collectKnown() {
-        return collect(clock.now(), bucket -> {
-            Table table = store.table(bucket.table());
-            try {
-                store.requireSpace(bucket.table(), "STANDARD");
-                return new SparseScanTable(table);
-            } catch (StoreException.Full e) { // The summary may have had no space for the latest deletions.
-                return table;
-            }
-        });
+        return collect(clock.now(), bucket -> SparseScanTable.unlessFull(store, bucket.table()));
     }
 
     private CompletableFuture<Result> collect(Instant due, Function<Bucket, Table> tables) {
@@ -300,7 +292,7 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
                 pack -> removals.computeIfAbsent(pack, new PackStore(store)::remove);
         return each(
                         scan,
-                        PackNote.SECTION,
+                        TableSection.PACK_NOTE,
                         entry -> PackNote.of(entry) instanceof PackNote.Changed note
                                 ? remove.apply(note.pack())
                                 : CompletableFuture.allOf())

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Work that the commit of an object leaves for the packer, in the object's own row. So it costs no further write. */
 public sealed interface PackNote {
-    TableSection SECTION = TableSection.UNPACKED;
 
     CellAddress cell();
 
@@ -53,7 +52,7 @@ public sealed interface PackNote {
         }
 
         public static CellAddress cell(String order) {
-            return new CellAddress(SECTION, Bytes.of(order));
+            return new CellAddress(TableSection.PACK_NOTE, Bytes.of(order));
         }
 
         /** Returns the token in a stored note, or 0 for null. */
@@ -86,7 +85,7 @@ public sealed interface PackNote {
     record Changed(BlobAddress pack, long token) implements PackNote {
         @Override
         public CellAddress cell() {
-            return new CellAddress(SECTION, Bytes.of(pack.id()));
+            return new CellAddress(TableSection.PACK_NOTE, Bytes.of(pack.id()));
         }
 
         @Override

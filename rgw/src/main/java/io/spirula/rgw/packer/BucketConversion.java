@@ -3,7 +3,7 @@ package io.spirula.rgw.packer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.BucketIndexEntry;
-import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.pack.ConversionProgress;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.SmallVersionFormat;
 import io.spirula.rgw.store.Table;
@@ -21,9 +21,6 @@ import java.util.concurrent.CompletableFuture;
  */
 record BucketConversion(BucketPacks bucket, boolean evenIfNotDue) {
     private static final int PAGE = 1000;
-    private static final String KIND = "packs";
-    private static final String NAME = "conversion";
-    private static final String DONE = "done";
 
     /** The point at which the conversion goes on, and the time from which another gateway may do that. */
     private record Position(Instant leasedUntil, Bytes row, Bytes column) {
@@ -41,8 +38,8 @@ record BucketConversion(BucketPacks bucket, boolean evenIfNotDue) {
      * The first call only takes a lease, during which the other gateways learn of the format and begin to write notes.
      */
     CompletableFuture<Void> run() {
-        return documents().find(KIND, NAME).thenCompose(stored -> {
-            if (DONE.equals(stored)) {
+        return progress().read().thenCompose(stored -> {
+            if (ConversionProgress.DONE.equals(stored)) {
                 return CompletableFuture.allOf();
             }
             Position at = stored == null ? leased(Bytes.EMPTY, Bytes.EMPTY) : Position.parse(stored);
@@ -52,16 +49,14 @@ record BucketConversion(BucketPacks bucket, boolean evenIfNotDue) {
             if (evenIfNotDue) {
                 return AsyncLoop.follow(at, this::convertPage);
             }
-            return stored == null
-                    ? documents().replace(KIND, NAME, null, at.text()).thenAccept(held -> {})
-                    : CompletableFuture.allOf();
+            return stored == null ? progress().save(null, at.text()).thenAccept(held -> {}) : CompletableFuture.allOf();
         });
     }
 
     /** Returns the next position, unless another gateway has advanced first and so continues. */
     private CompletableFuture<Optional<Position>> save(Position from, Optional<Position> next) {
-        return documents()
-                .replace(KIND, NAME, from.text(), next.map(Position::text).orElse(DONE))
+        return progress()
+                .save(from.text(), next.map(Position::text).orElse(ConversionProgress.DONE))
                 .thenApply(held -> next.filter(unused -> held || evenIfNotDue));
     }
 
@@ -86,7 +81,7 @@ record BucketConversion(BucketPacks bucket, boolean evenIfNotDue) {
         return new Position(bucket.now().plus(bucket.settings().lease()), row, column);
     }
 
-    private NamedDocumentStore documents() {
-        return new NamedDocumentStore(bucket.index());
+    private ConversionProgress progress() {
+        return new ConversionProgress(bucket.index());
     }
 }

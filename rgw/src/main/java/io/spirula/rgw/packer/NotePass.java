@@ -6,9 +6,12 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.pack.PackIntake;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.IntactShardScan;
 import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.SparseScanTable;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -42,8 +45,10 @@ final class NotePass {
     }
 
     CompletableFuture<Void> run() {
-        return new IntactShardScan(bucket.gateway().store(), Bucket.tableOf(bucket.bucketId()))
-                .eachPage(PackNote.SECTION, PAGE, this::runPage)
+        GatewayStore store = bucket.gateway().store();
+        String name = Bucket.tableOf(bucket.bucketId());
+        return new IntactShardScan(store, name, evenIfNotDue ? bucket.index() : SparseScanTable.unlessFull(store, name))
+                .eachPage(TableSection.PACK_NOTE, PAGE, this::runPage)
                 .thenCompose(unused -> packed);
     }
 

@@ -1,6 +1,7 @@
 package io.spirula.rgw.packer;
 
 import io.spirula.rgw.backtrace.BlobAddress;
+import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.store.StoreFormat;

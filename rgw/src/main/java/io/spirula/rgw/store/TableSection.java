@@ -20,8 +20,8 @@ public enum TableSection {
      * multipart objects.
      */
     BODY('b'),
-    /** The small versions that have not moved to a pack yet, by their sort keys. */
-    UNPACKED('n'),
+    /** Notes about small versions that are not packed yet, and about packs whose versions have changed. */
+    PACK_NOTE('n'),
     /** The packs that await a check or a compaction. Their rows sort after all keys of objects. */
     PACK_QUEUE('k'),
     /** Multipart uploads in progress. */
@@ -69,7 +69,7 @@ public enum TableSection {
     /** Returns whether most shards of a table usually have no entry of this kind: see {@link Table#scanSparse}. */
     public boolean isSparse() {
         return switch (this) {
-            case UNPACKED, UPLOAD, PART, GARBAGE, PENDING, LOG -> true;
+            case PACK_NOTE, UPLOAD, PART, GARBAGE, PENDING, LOG -> true;
             default -> false;
         };
     }

@@ -21,6 +21,7 @@ import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.pack.ConversionProgress;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.packer.PackMaintenance;
@@ -527,6 +528,8 @@ class PackTest {
                         .commit(new RowCompareAndSet(Bytes.of(key))
                                 .remove(PackNote.Unpacked.cell(find(key).order())))));
 
+        assertThat(get(new ConversionProgress(s3.layer.index(bucket())).save(ConversionProgress.DONE, null)))
+                .isTrue();
         get(s3.packs.convert());
         maintainAfter(10);
         assertThat(names(GatewayPools.DATA)).isEmpty();

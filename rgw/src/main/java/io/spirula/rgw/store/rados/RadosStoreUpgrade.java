@@ -10,6 +10,8 @@ import io.spirula.librados.ObjectCursor;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.format.FormatGate;
+import io.spirula.rgw.store.rados.omap.ShardOmapStore;
+import io.spirula.rgw.store.rados.omap.ShardWrite;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -16,6 +16,7 @@ import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
@@ -150,6 +151,7 @@ class ShardCountCostTest {
                 get(gateway.changeLog(bucket).list(Bytes.EMPTY, "", 1));
                 get(gateway.changeLog(bucket).listOfKey(Bytes.of("/"), "", 1));
                 get(gateway.index(bucket).scanSparse(ScanPosition.start(TableSection.PENDING), 1));
+                get(new PackMaintenance(gateway).run());
                 reactor.advance(Duration.ofMinutes(1));
             }
         }
