@@ -185,4 +185,23 @@ class FullClusterTest extends ClusterScenario {
         assertThat(await(attempt(0, new WriteOperation().removeOmap(keys)))).isZero();
         await("the pool has space", () -> !has(PoolFlag.FULL));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replicated", "erasure"})
+    @Tag(Tier.CI)
+    void objectsCanBeReplacedByShorterOnesWithoutLimitInAFullPool(String type) {
+        start(type);
+        await(io.writeFull(name(0), Bytes.zeros(MIB)));
+        command("'osd pool set-quota','pool':'p','field':'max_bytes','val':'1000'");
+        await("the pool is full", () -> has(PoolFlag.FULL));
+        simulation.runFor(Duration.ofSeconds(5));
+
+        for (int i = 1; i <= 8; i++) {
+            assertThat(await(attempt(0, new WriteOperation().writeFull(Bytes.zeros(MIB - 10_000 * i)))))
+                    .as("write %d", i)
+                    .isZero();
+        }
+        assertThat(await(attempt(0, new WriteOperation().writeFull(Bytes.zeros(MIB)))))
+                .isNotZero();
+    }
 }

@@ -115,6 +115,12 @@ final class FreedSpaceEstimator {
         if (own.contains(change.offset(), length)) {
             return Math.max(BLOCK_BYTES, length);
         }
+        if (pg.dataShards() > 1
+                && change.offset() == 0
+                && length == write.context().size() + write.stats().bytes) {
+            // The write replaces the whole object, of which this OSD stores only one shard.
+            return Math.min(length, own.size() * pg.dataShards());
+        }
         // Appends share their blocks.
         boolean appends = change.offset() > 0 && own.contains(change.offset() - 1, 1);
         return appends ? Math.max(0, BLOCK_BYTES - length) : 0;

@@ -170,4 +170,10 @@ public abstract class PgMembership {
     public String toString() {
         return "pg " + id;
     }
+
+    /** Returns the number of shards among which an object's data is divided; 1 in a replicated pool. */
+    public int dataShards() {
+        PgPool pool = pool();
+        return pool == null ? 1 : osd.map().dataShards(pool);
+    }
 }
