@@ -146,6 +146,14 @@ public final class PackState {
         return new Backtrace(dead.get(slot) && !changed.isDeleted() ? Map.of() : all);
     }
 
+    /** Returns this state without the changes of other slots, which can take megabytes. */
+    PackState only(int slot) {
+        Map<String, Bytes> kept = new HashMap<>(attributes);
+        String own = slot + ".";
+        kept.keySet().removeIf(name -> !name.startsWith(BACKTRACE) && !name.startsWith(own));
+        return new PackState(address, kept);
+    }
+
     /** Returns the size of all attributes in bytes. An OSD writes them all with each change. */
     public long attributeBytes() {
         return attributes.entrySet().stream()

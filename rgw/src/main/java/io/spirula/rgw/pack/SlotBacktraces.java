@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,6 +39,9 @@ public final class SlotBacktraces implements SharedBlobAttributes {
     /** Has an entry for each pack with a write in flight. */
     private final Map<BlobAddress, NextWrite> waiting = new HashMap<>();
 
+    /** The callers that wait for the next read, for each pack with a read in flight. Each belongs to a request. */
+    private final Map<BlobAddress, List<CompletableFuture<Optional<PackState>>>> readers = new HashMap<>();
+
     public SlotBacktraces(PackStore packs, SmallVersionFormat format) {
         this.packs = packs;
         this.format = format;
@@ -51,7 +55,8 @@ public final class SlotBacktraces implements SharedBlobAttributes {
     @Override
     public CompletableFuture<Map<String, Bytes>> read(BlobAddress slot) {
         int number = PackSlot.numberOf(slot);
-        return packs.state(PackSlot.packOf(slot))
+        return state(PackSlot.packOf(slot))
+                .thenApply(found -> found.map(pack -> pack.only(number)))
                 .thenCompose(found -> found.map(pack -> packs.entry(pack, number)
                                 .thenApply(entry -> entry.map(e -> pack.backtrace(number, format.backtraceOf(pack, e))
                                                 .attributes())
@@ -61,7 +66,7 @@ public final class SlotBacktraces implements SharedBlobAttributes {
 
     @Override
     public CompletableFuture<Map<String, Bytes>> readChanges(BlobAddress slot) {
-        return packs.state(PackSlot.packOf(slot)).thenApply(found -> {
+        return state(PackSlot.packOf(slot)).thenApply(found -> {
             if (found.isPresent() && found.get().attributeBytes() > MAX_ATTRIBUTE_BYTES) {
                 throw new StoreException(
                         "the pack of " + slot.id() + " has too many changes, and awaits its compaction");
@@ -86,6 +91,27 @@ public final class SlotBacktraces implements SharedBlobAttributes {
                 ? join(pack, values, removed)
                 : packs.change(
                         pack, new StoreRepair.AttributeChange(ofSlot(number, change.expected()), values, removed));
+    }
+
+    /** Reads the state of a pack. Concurrent callers share a read, but only one that starts after their calls. */
+    private synchronized CompletableFuture<Optional<PackState>> state(BlobAddress pack) {
+        boolean isIdle = !readers.containsKey(pack);
+        CompletableFuture<Optional<PackState>> result = new CompletableFuture<>();
+        readers.computeIfAbsent(pack, unused -> new ArrayList<>()).add(result);
+        if (isIdle) {
+            readNext(pack);
+        }
+        return result;
+    }
+
+    private synchronized void readNext(BlobAddress pack) {
+        List<CompletableFuture<Optional<PackState>>> next = readers.remove(pack);
+        if (next != null && !next.isEmpty()) {
+            readers.put(pack, new ArrayList<>());
+            CompletableFuture<Optional<PackState>> read =
+                    FutureFailures.attempt(() -> packs.state(pack)).whenComplete((found, error) -> readNext(pack));
+            next.forEach(result -> Futures.forward(read, result));
+        }
     }
 
     private static Map<String, Bytes> ofSlot(int number, Map<String, Bytes> attributes) {

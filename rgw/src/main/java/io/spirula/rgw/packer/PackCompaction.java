@@ -122,7 +122,9 @@ final class PackCompaction {
                 return bucket.packs().remove(address()).thenApply(unused -> true);
             }
             if (moving.size() < pack.remaining().size()) {
-                return bucket.queue(PackTask.changed(address()));
+                // The next inspection may choose the same entries again, which must not keep the garbage for ever.
+                return bucket.queueEvery(bucket.settings().eraseWithin(), address(), PackTask.Kind.ERASE)
+                        .thenCompose(queued -> bucket.queue(PackTask.changed(address())));
             }
             return shrink(now, kept).thenCompose(unused -> bucket.queueEvery(retry, address(), PackTask.Kind.ERASE));
         });

@@ -59,6 +59,14 @@ record PackInspection(BucketPacks bucket, PackState state, List<PackEntry> entri
         return state.address();
     }
 
+    /** Returns the approximate size of the directory and the attributes in memory, in bytes. */
+    long metadataBytes() {
+        return state.attributeBytes()
+                + entries.stream()
+                        .mapToLong(entry -> (entry.weight() - entry.slot().length()) / 2)
+                        .sum();
+    }
+
     /** Returns the entries of the slots that are not known to be dead. */
     List<PackEntry> remaining() {
         return entries.stream().filter(entry -> !state.isDead(entry.number())).toList();

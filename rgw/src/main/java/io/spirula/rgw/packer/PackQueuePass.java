@@ -9,9 +9,11 @@ import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.pack.PackTask;
 import io.spirula.rgw.store.Table;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -21,7 +23,10 @@ import java.util.stream.Stream;
 /** Works through the due tasks of one bucket. Continues after the failure of a task, and then fails at the end. */
 final class PackQueuePass {
     private static final int PAGE = 32;
-    private static final int PARALLEL = 8;
+    private static final int PARALLEL = 4;
+
+    /** The metadata of inspected packs, in sizes of a pack, from which they are compacted before more are read. */
+    private static final int METADATA_IN_MEMORY = 2;
 
     private final BucketPacks bucket;
     private final boolean evenIfNotDue;
@@ -34,6 +39,7 @@ final class PackQueuePass {
     private final List<PackInspection> sparse = new ArrayList<>();
     private final List<PackInspection> small = new ArrayList<>();
     private final List<PackCompaction> compactions = new ArrayList<>();
+    private long metadataBytes;
 
     /** Prepares a pass. With {@code evenIfNotDue}, it ignores leases, and compacts each pack that has any garbage. */
     PackQueuePass(BucketPacks bucket, boolean evenIfNotDue) {
@@ -57,12 +63,26 @@ final class PackQueuePass {
 
     private CompletableFuture<Void> runPage(List<Table.Entry> page) {
         leased.clear();
+        return AsyncLoop.each(page, PAGE, entry -> lease(PackTask.of(entry))).thenCompose(unused -> {
+            Queue<List<PackTask>> left = new ArrayDeque<>(leased.values());
+            return AsyncLoop.whileTrue(() -> runSome(left).thenApply(done -> !left.isEmpty()));
+        });
+    }
+
+    /** Takes and runs the tasks of as many packs as the memory allows. */
+    private CompletableFuture<Void> runSome(Queue<List<PackTask>> left) {
         sparse.clear();
         small.clear();
         compactions.clear();
-        return AsyncLoop.each(page, PAGE, entry -> lease(PackTask.of(entry)))
-                .thenCompose(unused ->
-                        AsyncLoop.each(leased.values(), PARALLEL, tasks -> deferringFailure(() -> inspect(tasks))))
+        metadataBytes = 0;
+        long limit = (long) METADATA_IN_MEMORY * bucket.settings().packBytes();
+        return AsyncLoop.whileTrue(() -> AsyncLoop.each(
+                                Stream.generate(left::remove)
+                                        .limit(Math.min(PARALLEL, left.size()))
+                                        .toList(),
+                                PARALLEL,
+                                tasks -> deferringFailure(() -> inspect(tasks)))
+                        .thenApply(unused -> !left.isEmpty() && metadataBytes < limit))
                 .thenCompose(unused -> AsyncLoop.each(small, this::mergeUnlessAlone))
                 .thenCompose(unused -> AsyncLoop.each(
                         bucket.settings().inPacks(compactions, PackCompaction::weight),
@@ -107,6 +127,7 @@ final class PackQueuePass {
             } else {
                 return postpone(pack);
             }
+            metadataBytes += pack.metadataBytes();
             return CompletableFuture.allOf();
         });
     }

@@ -51,9 +51,15 @@ final class PoolBacklog {
     private final Set<Long> tokens = new HashSet<>();
     private long weight;
 
+    /** The least time between two retries, or 0 after a success. Each failed attempt leaves a task in the index. */
+    private long retryPauseNanos;
+
+    private long lastRetryNanos;
+
     PoolBacklog(PackSettings settings, Clock clock) {
         this.settings = settings;
         this.clock = clock;
+        lastRetryNanos = clock.nanoTime();
     }
 
     /** Adds a version, unless it waits already. */
@@ -86,16 +92,20 @@ final class PoolBacklog {
             return null;
         }
         Predicate<Batch> isDue = batch -> clock.nanoTime() - batch.dueNanos >= 0;
+        boolean mayRetry = clock.nanoTime() - lastRetryNanos >= retryPauseNanos;
         Batch next = Stream.of(
                         full.stream().limit(1),
-                        failed.stream().limit(1).filter(isDue),
+                        failed.stream().limit(mayRetry ? 1 : 0).filter(isDue),
                         open.values().stream().limit(1).filter(isDue.or(batch -> !hasRoom())))
                 .flatMap(ready -> ready)
                 .min(Comparator.comparingLong(batch -> batch.dueNanos))
                 .orElse(null);
         if (next != null) {
-            if (!open.remove(next.bucketId, next)) {
-                (next == full.peek() ? full : failed).remove();
+            if (next == failed.peek()) {
+                failed.remove();
+                lastRetryNanos = clock.nanoTime();
+            } else if (!open.remove(next.bucketId, next)) {
+                full.remove();
             }
             inFlight.add(next);
         }
@@ -106,12 +116,14 @@ final class PoolBacklog {
         inFlight.remove(batch);
         batch.versions.forEach(version -> tokens.remove(version.token()));
         weight -= batch.weight;
+        retryPauseNanos = 0;
     }
 
     void retry(Batch batch, Duration delay) {
         inFlight.remove(batch);
         batch.dueNanos = clock.nanoTime() + delay.toNanos();
         failed.add(batch);
+        retryPauseNanos = delay.toNanos();
     }
 
     boolean hasRoom() {

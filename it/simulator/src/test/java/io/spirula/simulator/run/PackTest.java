@@ -24,6 +24,9 @@ import io.spirula.rgw.iam.CredentialLookup;
 import io.spirula.rgw.pack.ConversionProgress;
 import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackSlot;
+import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.pack.SlotBacktraces;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.packer.Packer;
@@ -566,6 +569,83 @@ class PackTest {
 
         delete("key29");
         loseAndRebuildIndex();
+        assertExactlyTheStoredObjects();
+    }
+
+    private List<PackTask> queue() {
+        return get(PackTask.FIRST.scan(s3.layer.index(bucket()), 1000)).entries().stream()
+                .map(PackTask::of)
+                .toList();
+    }
+
+    @Test
+    void theRetriesForAnUnavailablePoolDoNotGrowWithItsBacklog() {
+        defineColdClass();
+        Packer packer = Packer.start(s3.layer, s3.host, SETTINGS);
+        for (int i = 0; i < 10; i++) {
+            put("key" + i, "x-amz-storage-class", "COLD");
+            simulation.runFor(Duration.ofMillis(1200));
+        }
+        int before = queue().size();
+
+        simulation.runFor(Duration.ofSeconds(20));
+
+        assertThat(queue().size() - before).isBetween(1, 5);
+        command("osd pool create", "pool", "cold", "pg_num", 1);
+        simulation.runFor(Duration.ofSeconds(15));
+        assertThat(packer.backlogVersions()).isZero();
+    }
+
+    @Test
+    void aTransitionToAFullPoolDoesNotKeepDeletedNeighbours() {
+        command("osd pool create", "pool", "cold", "pg_num", 1);
+        get(pool("cold").writeFull(Bytes.of("filler"), data(SIZE)));
+        command("osd pool set-quota", "pool", "cold", "field", "max_bytes", "val", "1000");
+        defineColdClass();
+        putAndPack(20);
+        simulation.runFor(Duration.ofSeconds(30));
+        get(s3.layer.objects(bucket()).transition(Bytes.of("key10"), find("key10"), "COLD"));
+        String erased = requireNonNull(stored.get("key11")).hex();
+        delete("key11");
+
+        maintainAfter(10);
+        maintainAfter(100);
+
+        assertThat(contents(GatewayPools.DATA).hex().contains(erased)).isFalse();
+        assertExactlyTheStoredObjects();
+    }
+
+    @Test
+    void concurrentRequestsShareTheReadsOfThePacksAttributes() {
+        putAndPack(20);
+        var backtraces = new SlotBacktraces(new PackStore(s3.layer.store()), BucketIndexEntry.SMALL_VERSIONS);
+        List<BlobAddress> slots =
+                stored.keySet().stream().map(key -> slot(key).address()).toList();
+
+        int calls = callsOf(
+                () -> slots.stream().map(backtraces::readChanges).toList().forEach(this::get));
+
+        assertThat(calls)
+                .as("the first read, and one that starts after all other calls")
+                .isEqualTo(2);
+    }
+
+    @Test
+    void packsWithMuchMetadataAreNotAllInMemoryAtOnce() {
+        Packer.start(s3.layer, s3.host, SETTINGS);
+        for (int i = 0; i < 8; i++) {
+            put("key" + i);
+            simulation.runFor(Duration.ofMillis(1500));
+        }
+        names(GatewayPools.DATA)
+                .forEach(pack -> get(pool(GatewayPools.DATA)
+                        .operate(pack, new WriteOperation().setXattr("0.padding", data(SETTINGS.packBytes())))));
+
+        maintainAfter(20);
+
+        assertThat(names(GatewayPools.DATA))
+                .as("a new pack for each group of four")
+                .hasSize(2);
         assertExactlyTheStoredObjects();
     }
 }
