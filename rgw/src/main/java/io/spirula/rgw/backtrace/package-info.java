@@ -7,7 +7,7 @@
  * deleted version or an old ACL, wherever a gateway dies:
  *
  * <ol>
- *   <li>A backtrace records a version only after the index has committed it.
+ *   <li>A backtrace records a version only after the index has committed it, or while its upload claims the key.
  *   <li>A backtrace gets a pending mark before the index changes, hides or removes its version.
  *   <li>The mark is removed only together with a record that the index has had at or after that change.
  * </ol>

@@ -467,6 +467,20 @@ class LostBucketIndexTest {
         assertThat(s3.check("fix")).contains("\"restored_versions\":3").doesNotContain("doubtful");
     }
 
+    @Test
+    void encryptionAndAnUnknownLengthAddNoRoundTripsEvenWithTheSmallestHeap() {
+        s3.layer.shareHeap(96 << 20, 1);
+        int mostWithTags = (4 << 20) - 1024;
+        assertThat(cost("PUT", "/bkt/secret", mostWithTags, "x-amz-server-side-encryption", "AES256"))
+                .isEqualTo("3 of 4");
+        int before = s3.counter.roundTrips();
+        var draft = new NewObjectMetadata("anna", "STANDARD", -1, Bytes.EMPTY, Map.of(), Map::of);
+        get(s3.layer.objects(s3.bucket()).put(Bytes.of("chunked"), draft, ByteSource.of(data(4 << 20)), _ -> {}));
+
+        assertThat(s3.counter.roundTrips() - before).isEqualTo(3);
+        assertThat(s3.counter.dataWrites()).isEqualTo(2);
+    }
+
     /** Leaves an upload whose data and record are durable, and whose gateway has died before the commit. */
     private void leaveUncommittedUpload(String key) {
         Gateway mortal = new Gateway();
