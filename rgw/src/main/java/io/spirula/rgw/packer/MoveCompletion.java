@@ -46,6 +46,9 @@ final class MoveCompletion {
     private final BitSet dead = new BitSet();
     private boolean hasChanges;
 
+    /** The entries from other packs whose versions are neither at their origins nor here. */
+    private final List<PackEntry> absent = new ArrayList<>();
+
     /** The slots that the versions have left, by their packs. Only the ids count, because a pool has several names. */
     private final Map<BlobAddress, BitSet> vacated = new TreeMap<>(Comparator.comparing(BlobAddress::id));
 
@@ -78,6 +81,7 @@ final class MoveCompletion {
                         IntStream.range(0, entries.size()).boxed().toList(),
                         BucketPacks.PARALLEL_COMMITS,
                         i -> adopt(entries.get(i), indexed.get(i), 1))
+                .thenCompose(unused -> absent.isEmpty() ? CompletableFuture.allOf() : vacateIfDeletedHere())
                 .thenCompose(unused -> vacated.isEmpty() ? completedFuture(true) : packs.markAdopted(pack, adopted))
                 .thenCompose(unused -> AsyncLoop.each(
                         vacated.entrySet(), PARALLEL_MARKS, origin -> vacate(origin.getKey(), origin.getValue(), name)))
@@ -141,11 +145,31 @@ final class MoveCompletion {
         (isAdopted || indexed.isDoubtful(entry.slot()) ? adopted : dead).set(entry.number());
         PackSlot origin = entry.origin();
         if (origin != null && !indexed.isDoubtful(origin)) {
-            vacated.computeIfAbsent(origin.pack(), unused -> new BitSet()).set(origin.number());
+            if (adopted.get(entry.number())) {
+                addVacated(origin);
+            } else {
+                absent.add(entry);
+            }
         }
         return isAdopted && !indexed.toRecord(entry.record().newer()).equals(entry.record())
                 ? recordChange(entry, indexed)
                 : CompletableFuture.allOf();
+    }
+
+    private void addVacated(PackSlot origin) {
+        vacated.computeIfAbsent(origin.pack(), unused -> new BitSet()).set(origin.number());
+    }
+
+    /**
+     * An absent version that no request has marked here keeps its origin, because the index may have lost its entry.
+     */
+    private CompletableFuture<Void> vacateIfDeletedHere() {
+        return bucket.packs()
+                .state(pack)
+                .thenAccept(found -> found.filter(state -> !state.isComplete())
+                        .ifPresent(state -> absent.stream()
+                                .filter(entry -> !state.isTentative(entry.number()))
+                                .forEach(entry -> addVacated(requireNonNull(entry.origin())))));
     }
 
     /** Records what a request has changed between the write of the pack and the commit. */

@@ -503,9 +503,24 @@ class PackTest {
         deleteAllAndAssertEmptyPool();
     }
 
-    @Test
-    void compactionKeepsAnObjectWhoseEntryIsLost() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void compactionKeepsAnObjectWhoseEntryIsLost(boolean duringAMove) {
         putAndPack(4);
+        if (duringAMove) {
+            delete("key13");
+            Gateway other = new Gateway();
+            CompletableFuture<Void> compaction = other.packs.runAllNow();
+            while (names(GatewayPools.DATA).size() == 1) {
+                int calls = other.counter.calls();
+                assertThat(simulation.runUntil(() -> other.counter.calls() > calls, PATIENCE))
+                        .isTrue();
+                other.host.stall(Duration.ofMillis(500));
+                simulation.runFor(Duration.ofMillis(100));
+            }
+            other.host.crash();
+            assertThat(compaction).isNotDone();
+        }
         get(s3.layer
                 .store()
                 .table(bucket().table())
