@@ -11,6 +11,7 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.simulator.MonCommandJson;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.Simulation;
@@ -87,5 +88,22 @@ abstract class GatewayStoreScenario {
     final void lose(String... pools) {
         Stream.of(pools).forEach(name -> get(operator.async().deletePool(name)));
         get(GatewayWorkload.createPools(operator));
+    }
+
+    final void command(String prefix, Object... arguments) {
+        get(operator.async().monCommand(MonCommandJson.json(prefix, arguments))).orThrow();
+    }
+
+    /** Makes a pool full, and uses up the allowance that the PG of an object has for omap entries. */
+    final void fill(String pool, Bytes object) {
+        get(pool(pool).writeFull(Bytes.of("filler"), Bytes.zeros(2)));
+        command("osd pool set-quota", "pool", pool, "field", "max_bytes", "val", "1");
+        simulation.runFor(Duration.ofSeconds(30));
+        AsyncIoCtx io = get(operator.async().ioCtx(pool)).withFullTry().async();
+        byte key = 0;
+        for (int size = 1 << 20; size > 0; ) {
+            var pair = Map.of(Bytes.wrap(new byte[] {0, key++}), Bytes.zeros(size));
+            size /= get(io.setOmap(object, pair).handle((_, error) -> error == null)) ? 1 : 2;
+        }
     }
 }

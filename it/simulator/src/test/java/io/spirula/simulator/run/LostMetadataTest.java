@@ -8,7 +8,6 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
-import io.spirula.librados.CommandResult;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.store.StorageClassPlacement;
@@ -19,7 +18,6 @@ import io.spirula.rgw.store.copy.CopyPools;
 import io.spirula.rgw.store.copy.RadosMetadataCopy;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
-import io.spirula.simulator.MonCommandJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -100,11 +98,6 @@ class LostMetadataTest extends GatewayStoreScenario {
         return get(operator.async().ioCtx(pool))
                 .withNamespace(CopyPools.NAMESPACE)
                 .async();
-    }
-
-    private void command(String prefix, Object... arguments) {
-        CommandResult result = get(operator.async().monCommand(MonCommandJson.json(prefix, arguments)));
-        assertThat(result.code()).as(result.status()).isZero();
     }
 
     private void createCodedPool() {
@@ -326,5 +319,28 @@ class LostMetadataTest extends GatewayStoreScenario {
         assertThatThrownBy(() -> recover(false)).hasMessageContaining("--yes-i-really-mean-it replaces them");
         recover(true);
         assertThat(entries(gateway)).isEqualTo(before);
+    }
+
+    @Test
+    void aFullJournalBlocksNoRevocation() {
+        Gateway gateway = withUsers(3);
+        fill(CONTROL, NOTICES);
+        remove(gateway, "u0");
+        remove(gateway, "u1");
+
+        command("osd pool set-quota", "pool", CONTROL, "field", "max_bytes", "val", "0");
+        simulation.runFor(Duration.ofSeconds(30));
+        get(gateway.layer.maintainMetadataCopy());
+        assertRecoverable(gateway);
+    }
+
+    @Test
+    void aRevocationThatAFullJournalLacksIsNotUndoneSilently() {
+        Gateway gateway = withUsers(1);
+        fill(CONTROL, NOTICES);
+        remove(gateway, "u0");
+        loseTable();
+
+        assertThatThrownBy(() -> recover(false)).hasMessageContaining("lacks changes that were acknowledged");
     }
 }

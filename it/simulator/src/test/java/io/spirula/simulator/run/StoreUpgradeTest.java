@@ -9,10 +9,12 @@ import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreFormat;
+import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,5 +126,28 @@ class StoreUpgradeTest extends GatewayStoreScenario {
         get(pool(CONTROL).setOmap(NOTICES, Map.of(Bytes.of("format/0.9"), Bytes.of("0.9"))));
 
         assertThatThrownBy(StoreUser::new).hasMessageContainingAll("format 0.9", "up to 0.2");
+    }
+
+    @Test
+    void aFullPoolAcceptsADeletionFromAShardWithoutAMark() {
+        Gateway gateway = onOldStore();
+        Table table = gateway.store.table(TABLE);
+        get(table.commit(new RowCompareAndSet(Bytes.of("a")).put(CELL, Bytes.zeros(1000))));
+        get(gateway.store.finalizeUpgrade());
+        fill(GatewayPools.INDEX, Bytes.of("table." + TABLE));
+
+        assertThat(get(table.commit(new RowCompareAndSet(Bytes.of("a")).remove(CELL))))
+                .isTrue();
+        command("osd pool set-quota", "pool", GatewayPools.INDEX, "field", "max_bytes", "val", "0");
+        assertThat(acceptsOldWriter(GatewayPools.INDEX, TABLE)).isFalse();
+    }
+
+    @Test
+    void aGatewayStartsOnAnOldStoreWithoutSpaceForTheRecord() {
+        onOldStore();
+        get(pool(CONTROL).operate(NOTICES, new WriteOperation().removeOmap(List.of(Bytes.of("format/0.1")))));
+        fill(CONTROL, NOTICES);
+
+        assertThat(new Gateway().store.format()).isEqualTo(StoreFormat.V0_1);
     }
 }

@@ -5,7 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.env.Futures;
 import io.spirula.common.stream.FutureFailures;
+import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.ReadOperation;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -134,7 +137,8 @@ record CopyJournal(AsyncIoCtx io, Bytes object) {
     }
 
     /**
-     * Adds a committed change, unless another gateway has added it.
+     * Adds a committed change, unless another gateway has added it. If there is no space, stores only its number, so
+     * that the row can change again. The copy then needs a new snapshot.
      *
      * @param before a view from before the change was committed, or read from its row
      */
@@ -145,15 +149,21 @@ record CopyJournal(AsyncIoCtx io, Bytes object) {
         }
         Bytes field = Bytes.concat(List.of(SEQUENCE, row));
         Bytes value = RowChange.CODEC.toBytes(change);
-        WriteOperation write = new WriteOperation()
+        Supplier<WriteOperation> count = () -> new WriteOperation()
                 .compareOmap(Map.of(ID, before.field(ID), field, before.field(field)))
+                .setOmap(Map.of(field, number(change.sequence())));
+        WriteOperation write = count.get()
                 .removeOmap(List.of(key(row, change.sequence() - MAX_CHANGES)))
-                .setOmap(Map.of(field, number(change.sequence()), key(row, change.sequence()), value));
+                .setOmap(Map.of(key(row, change.sequence()), value));
         int kept = MAX_BYTES / value.size();
         if (kept < MAX_CHANGES && kept < change.sequence()) {
             write.removeOmapRange(key(row, 0), key(row, change.sequence() - kept));
         }
         return write(write)
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof RadosException e
+                                && (e.errno() == Errno.ENOSPC || e.errno() == Errno.EDQUOT)
+                        ? write(count.get())
+                        : CompletableFuture.failedFuture(error))
                 .thenCompose(held -> held
                         ? CompletableFuture.allOf()
                         : read().thenCompose(now -> {

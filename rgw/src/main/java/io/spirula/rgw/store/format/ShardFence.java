@@ -1,16 +1,14 @@
 package io.spirula.rgw.store.format;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.store.LruMap;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.StoreFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Keeps programs of release 0.1 from changing the shards of one pool, even if they were paused during the finalization
@@ -27,6 +25,14 @@ public final class ShardFence {
         WRITES,
         /** The mark precedes the state, so that readers report a table of a newer release. */
         READS_AND_WRITES
+    }
+
+    /** The mark of a shard, as one write expects and leaves it. */
+    public enum Mark {
+        ABSENT,
+        /** The write itself adds the mark, because a full pool may accept only writes that free space. */
+        ADDED,
+        PRESENT
     }
 
     private final FormatGate gate;
@@ -62,30 +68,22 @@ public final class ShardFence {
     /**
      * Runs a write that compares a shard's state, with or without a mark. Returns whether its comparisons held.
      *
-     * @param write sends the write, given the function that turns a state into its stored form
-     * @param addMark marks the shard if it has the expected state without a mark
+     * @param write sends the write
      */
-    public CompletableFuture<Boolean> write(
-            Bytes object,
-            Function<UnaryOperator<Bytes>, CompletableFuture<Boolean>> write,
-            Supplier<CompletableFuture<Boolean>> addMark) {
+    public CompletableFuture<Boolean> write(Bytes object, Function<Mark, CompletableFuture<Boolean>> write) {
         if (marked.containsKey(object)) {
-            return write.apply(this::withMark);
+            return write.apply(Mark.PRESENT);
         }
-        Supplier<CompletableFuture<Boolean>> ifMarked =
-                () -> write.apply(this::withMark).thenApply(held -> {
-                    if (held) {
-                        remember(object);
-                    }
-                    return held;
-                });
         // The last try expects the mark, because another gateway may add it at any time.
-        return gate.format().includes(StoreFormat.V0_2)
-                ? ifMarked.get()
-                        .thenCompose(held ->
-                                held ? completedFuture(true) : addMark.get().thenCompose(x -> ifMarked.get()))
-                : write.apply(UnaryOperator.identity())
-                        .thenCompose(held -> held ? completedFuture(true) : ifMarked.get());
+        List<Mark> tries = gate.format().includes(StoreFormat.V0_2)
+                ? List.of(Mark.PRESENT, Mark.ADDED, Mark.PRESENT)
+                : List.of(Mark.ABSENT, Mark.PRESENT);
+        return AsyncLoop.retry(number -> write.apply(tries.get(number)).thenApply(held -> {
+            if (held && tries.get(number) != Mark.ABSENT) {
+                remember(object);
+            }
+            return AttemptOutcome.doneIf(held || number == tries.size() - 1, held);
+        }));
     }
 
     private void remember(Bytes object) {

@@ -103,36 +103,41 @@ record RadosShardOmapStore(AsyncIoCtx io, ShardFence fence) implements ShardOmap
     @Override
     public CompletableFuture<Boolean> write(Bytes object, ShardWrite write) {
         Bytes state = write.expected().get(OmapKeys.STATE);
-        return state == null
-                ? write(object, write, fence::initial)
-                : fence.write(object, form -> write(object, write, form), () -> addMark(object, state));
+        if (state == null) {
+            return change(
+                    object,
+                    withChanges(new WriteOperation().compareOmap(write.expected()), write, fence::initial),
+                    Errno.ECANCELED);
+        }
+        return fence.write(object, mark -> {
+            WriteOperation op = expecting(write.expected(), mark);
+            if (mark == ShardFence.Mark.ADDED) {
+                op.setOmap(Map.of(OmapKeys.STATE, fence.withMark(state)));
+            }
+            UnaryOperator<Bytes> form = mark == ShardFence.Mark.ABSENT ? UnaryOperator.identity() : fence::withMark;
+            return change(object, withChanges(op, write, form), Errno.ECANCELED);
+        });
     }
 
-    private CompletableFuture<Boolean> write(Bytes object, ShardWrite write, UnaryOperator<Bytes> form) {
-        WriteOperation op = new WriteOperation().compareOmap(withState(write.expected(), form));
+    private static WriteOperation withChanges(WriteOperation op, ShardWrite write, UnaryOperator<Bytes> form) {
         if (!write.removed().isEmpty()) {
             op.removeOmap(write.removed());
         }
         write.removedRanges().forEach(range -> op.removeOmapRange(range.from(), range.to()));
         write.batches().forEach(batch -> op.setOmap(withState(batch, form)));
-        return change(object, op, Errno.ECANCELED);
+        return op;
     }
 
     @Override
     public CompletableFuture<Boolean> remove(Bytes object, ShardState state) {
-        Bytes expected = state.encode();
+        Map<Bytes, Bytes> expected = Map.of(OmapKeys.STATE, state.encode());
         return fence.write(
-                object,
-                form -> change(object, inState(form.apply(expected)).remove(), Errno.ECANCELED),
-                () -> addMark(object, expected));
+                object, mark -> change(object, expecting(expected, mark).remove(), Errno.ECANCELED));
     }
 
-    private CompletableFuture<Boolean> addMark(Bytes object, Bytes state) {
-        return change(object, inState(state).setOmap(Map.of(OmapKeys.STATE, fence.withMark(state))), Errno.ECANCELED);
-    }
-
-    private static WriteOperation inState(Bytes stored) {
-        return new WriteOperation().compareOmap(Map.of(OmapKeys.STATE, stored));
+    private WriteOperation expecting(Map<Bytes, Bytes> pairs, ShardFence.Mark mark) {
+        return new WriteOperation()
+                .compareOmap(mark == ShardFence.Mark.PRESENT ? withState(pairs, fence::withMark) : pairs);
     }
 
     /** Returns omap pairs with the shard's state in its stored form. */

@@ -8,6 +8,7 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.store.LruMap;
 import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.Uuid;
 import io.spirula.librados.AsyncIoCtx;
@@ -197,7 +198,10 @@ public final class RadosStore implements GatewayStore {
                 ? metadataCopy
                         .requireOriginal()
                         .thenCompose(v -> table.create())
-                        .thenCompose(v -> upgrade.persist())
+                        .thenCompose(v -> upgrade.persist()
+                                // Clients need a gateway to free space. The root table tells the format, too.
+                                .exceptionallyCompose(
+                                        FutureFailures.on(StoreException.Full.class, CompletableFuture::allOf)))
                 : table.create());
     }
 
