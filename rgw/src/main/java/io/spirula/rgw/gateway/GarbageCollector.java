@@ -359,8 +359,7 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
                         return CompletableFuture.completedFuture(null);
                     }
                     RowCompareAndSet removal = new RowCompareAndSet(entry.row()).remove(cell);
-                    return revokeRecord(garbage)
-                            .thenCompose(x -> remove(garbage.blobs()))
+                    return removeUpload(garbage)
                             .thenCompose(x -> isUpload
                                     ? CompletableFuture.allOf()
                                     : UploadClaim.release(table, entry.column().utf8(), removal)
@@ -379,12 +378,15 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Activ
         return AsyncLoop.each(blobs, blob -> store.blobs(blob.place()).remove(blob.id(), blob.pieces()));
     }
 
-    /** Keeps a rebuild of the index from restoring an uncommitted upload whose data is partly removed. */
-    private CompletableFuture<Boolean> revokeRecord(GarbageEntry upload) {
+    /**
+     * Removes the data of an upload that can no longer commit, so that no rebuild of the index restores a part of it.
+     */
+    public CompletableFuture<Void> removeUpload(GarbageEntry upload) {
         return store.repair()
                 .filter(driver -> upload.blobs().size() == 1)
                 .map(driver -> UploadClaim.revokeRecord(
                         driver, upload.blobs().getFirst().address()))
-                .orElseGet(() -> CompletableFuture.completedFuture(false));
+                .orElseGet(() -> CompletableFuture.completedFuture(false))
+                .thenCompose(x -> remove(upload.blobs()));
     }
 }

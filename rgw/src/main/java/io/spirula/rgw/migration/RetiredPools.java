@@ -53,9 +53,8 @@ record RetiredPools(MigrationContext context, List<String> pools) {
                     .commit(new RowCompareAndSet(listed.entry.row())
                             .replace(listed.cell(), listed.entry.value(), canceled)
                             .evenIfSealed())
-                    .thenCompose(held -> AsyncLoop.each(
-                            held ? old.blobs() : List.of(),
-                            blob -> context.store().blobs(blob.place()).remove(blob.id(), blob.pieces())));
+                    .thenCompose(held ->
+                            held ? context.gateway().garbageCollector().removeUpload(old) : CompletableFuture.allOf());
         });
     }
 

@@ -73,7 +73,9 @@ public record StorageClassPlacement(
 
     /** Returns whether writes to a pool must fail. A pool opens again when a storage class gets it. */
     public boolean isClosed(String pool) {
-        return sources.getOrDefault(pool, SourceState.OPEN) != SourceState.OPEN && !pools.containsValue(pool);
+        return sources.getOrDefault(pool, SourceState.OPEN) != SourceState.OPEN
+                && !pools.containsValue(pool)
+                && !pool.equals(defaultPool);
     }
 
     /**

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.JsonFormatter;
+import io.spirula.common.message.op.OsdOp;
+import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ObjectCursor;
 import io.spirula.librados.Rados;
+import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.BucketCheck;
+import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.backtrace.BlobAddress;
 import io.spirula.rgw.gateway.BlobRef;
@@ -374,5 +378,46 @@ class PoolMigrationTest {
         }
         get(migration);
         assertThat(names(OLD)).isEmpty();
+    }
+
+    @Test
+    void anOlderBackupDoesNotCloseThePoolInUse() {
+        get(migrate(NEW));
+        GatewayMetadataBackup backup = get(GatewayMetadataBackup.take(gateway.root()));
+        get(migrate(OLD));
+        get(backup.restore(gateway));
+        get(gateway.refreshPlacement());
+
+        put("/key");
+        assertAllReadable();
+    }
+
+    @Test
+    void aCanceledUploadLosesItsRecordBeforeItsData() {
+        put("/key");
+        Bytes piece = Bytes.of(names(OLD).getFirst());
+        // The copy has the record of an upload that is about to commit.
+        WriteOperation copy = new WriteOperation().writeFull(data(100));
+        get(pool(OLD).xattrs(piece)).forEach((name, value) -> copy.setXattr(name.utf8(), value));
+        get(pool(OLD).operate(Bytes.of("upload.0"), copy));
+        send("DELETE", "/key", Bytes.EMPTY);
+        var entry = new GarbageEntry(
+                host.now().plus(Duration.ofDays(1)), List.of(new BlobRef("STANDARD", "upload", 200, 100)));
+        get(gateway.index(bucket)
+                .commit(new RowCompareAndSet(Bytes.of("key"))
+                        .put(GarbageEntry.cell("upload"), GarbageEntry.CODEC.toBytes(entry))));
+        CompletableFuture<Boolean> removal = new CompletableFuture<>();
+        cluster.network().observe((_, message) -> {
+            if (message instanceof OsdOp op
+                    && op.object().name().startsWith(Bytes.of("upload."))
+                    && op.ops().getFirst().op() == OsdOpCode.DELETE) {
+                removal.complete(true);
+                return false;
+            }
+            return true;
+        });
+
+        get(CompletableFuture.anyOf(migrate(NEW), removal));
+        assertThat(get(pool(OLD).xattrs(Bytes.of("upload.0")))).doesNotContainKey(Bytes.of("rgw.revision"));
     }
 }
