@@ -6,6 +6,7 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Quota;
+import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
@@ -52,6 +53,15 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
         return gateway.buckets()
                 .usage(bucket)
                 .thenAccept(usage -> new BucketInfoDocument(out).statistics(bucket, usage));
+    }
+
+    /** Writes the {@link #statistics} from the summary of a large index, for callers that poll. */
+    public CompletableFuture<Void> recentStatistics(Bucket bucket, Formatter out) {
+        return gateway.store()
+                .table(bucket.table())
+                .recentCounters()
+                .thenAccept(
+                        counters -> new BucketInfoDocument(out).statistics(bucket, StorageUsage.of(counters.value())));
     }
 
     /** Implements {@code bucket link}: changes a bucket's owner, and renames it if bucket-new-name is given. */

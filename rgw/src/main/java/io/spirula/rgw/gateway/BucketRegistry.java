@@ -352,6 +352,11 @@ public final class BucketRegistry {
         return usage(user, bucket -> usageIfKnown(store.table(bucket.table()).counters()));
     }
 
+    /** Returns the sum of the {@link #recentUsage(Bucket)} of a user's buckets. */
+    public CompletableFuture<StorageUsage> recentUsage(User user) {
+        return usage(user, this::recentUsage);
+    }
+
     CompletableFuture<StorageUsage> usage(User user, Function<Bucket, CompletableFuture<StorageUsage>> ofBucket) {
         StorageUsage.Sum sum = new StorageUsage.Sum();
         Function<Bucket, CompletableFuture<?>> add =

@@ -24,7 +24,7 @@ public record StorageUsage(long objects, long bytes, long rounded, long parts, l
     public static final StorageUsage NONE = new StorageUsage(0, 0, 0, 0, 0);
 
     /** Returns the usage of a bucket from the counters of its table. */
-    static StorageUsage of(Map<String, Long> counters) {
+    public static StorageUsage of(Map<String, Long> counters) {
         return new StorageUsage(
                 counters.getOrDefault(BucketIndex.OBJECTS, 0L),
                 counters.getOrDefault(BucketIndex.BYTES, 0L),

@@ -36,7 +36,7 @@ record BucketApi(AdminApiRequest call) {
                         ? new BucketCheck(call.gateway(), bucket, call.parameters(), line -> {})
                                 .run(out)
                                 .thenAccept(intact -> {})
-                        : call.buckets().statistics(bucket, out))
+                        : call.buckets().recentStatistics(bucket, out))
                 .thenApply(x -> call.respond(out));
     }
 
@@ -46,7 +46,7 @@ record BucketApi(AdminApiRequest call) {
         return call.buckets()
                 .each(call.parameters(), bucket -> {
                     if (statistics) {
-                        return call.buckets().statistics(bucket, out);
+                        return call.buckets().recentStatistics(bucket, out);
                     }
                     out.put("bucket", BucketAdmin.name(bucket));
                     return CompletableFuture.completedFuture(null);

@@ -78,7 +78,7 @@ record UserApi(AdminApiRequest call) {
     private CompletableFuture<Response> info() {
         return call.namedUser()
                 .thenCompose(user -> call.parameters().isOn("stats")
-                        ? call.gateway().buckets().usage(user).thenApply(usage -> document(user, usage))
+                        ? call.gateway().buckets().recentUsage(user).thenApply(usage -> document(user, usage))
                         : CompletableFuture.completedFuture(document(user, null)));
     }
 

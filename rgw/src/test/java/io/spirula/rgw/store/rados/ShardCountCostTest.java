@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.ReactorLink;
 import io.spirula.it.support.Tier;
+import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.Quota;
+import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.packer.PackMaintenance;
@@ -128,6 +131,13 @@ class ShardCountCostTest {
                         () -> assertThat(get(gateway.get().buckets().recentUsage(bucket))
                                         .objects())
                                 .isEqualTo(kind.equals("warm") ? 300 : 600));
+                measure(kind + " Admin API", () -> {
+                    var out = JsonFormatter.compact();
+                    get(new BucketAdmin(gateway.get()).recentStatistics(bucket, out));
+                    long objects = get(gateway.get().buckets().recentUsage(new User("anna", "")))
+                            .objects();
+                    assertThat(out.toString()).contains("\"num_objects\":" + objects);
+                });
                 for (String prefix : List.of("", "a1003")) {
                     measure(
                             kind + " uploads " + prefix,
