@@ -6,10 +6,12 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The packs, the index and the queue of one bucket. */
 record BucketPacks(GatewayStorageLayer gateway, String bucketId, PackSettings settings) {
@@ -37,6 +39,21 @@ record BucketPacks(GatewayStorageLayer gateway, String bucketId, PackSettings se
     /** Throws {@link StoreException.Full} if a placement target is known to be full. */
     void requireSpace(String place) {
         gateway.store().requireSpace(Bucket.tableOf(bucketId), place);
+    }
+
+    boolean isFull(String place) {
+        try {
+            requireSpace(place);
+            return false;
+        } catch (StoreException.Full e) {
+            return true;
+        }
+    }
+
+    boolean isAnyPoolFull() {
+        return Stream.concat(Stream.of("STANDARD"), gateway.placement().pools().keySet().stream())
+                .map(gateway.placement()::place)
+                .anyMatch(this::isFull);
     }
 
     CompletableFuture<Boolean> queue(PackTask task) {

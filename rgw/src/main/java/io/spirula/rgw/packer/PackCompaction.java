@@ -33,7 +33,7 @@ final class PackCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(PackCompaction.class);
 
     /** The time until the next attempt in a full pool, in leases. */
-    private static final int RETRY_IF_FULL = 60;
+    static final int RETRY_IF_FULL = 60;
 
     private final BucketPacks bucket;
     private final PackInspection pack;

@@ -97,16 +97,9 @@ record PackInspection(BucketPacks bucket, PackState state, List<PackEntry> entri
             all += bytes;
             garbage += state.mayBeDead(entry.number()) ? bytes : 0;
         }
-        return SPARSE * garbage >= all || state.attributeBytes() > ATTRIBUTE_BYTES || garbage > 0 && isPoolFull();
-    }
-
-    private boolean isPoolFull() {
-        try {
-            bucket.requireSpace(address().place());
-            return false;
-        } catch (StoreException.Full e) {
-            return true;
-        }
+        return SPARSE * garbage >= all
+                || state.attributeBytes() > ATTRIBUTE_BYTES
+                || garbage > 0 && bucket.isFull(address().place());
     }
 
     boolean isSmall() {

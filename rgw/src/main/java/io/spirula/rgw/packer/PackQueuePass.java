@@ -55,6 +55,8 @@ final class PackQueuePass {
                         PAGE,
                         entry -> evenIfNotDue || !PackTask.of(entry).due().isAfter(start),
                         this::runPage)
+                .thenCompose(
+                        unused -> evenIfNotDue || !bucket.isAnyPoolFull() ? CompletableFuture.allOf() : eraseEarly())
                 .thenCompose(unused -> {
                     result.complete(null);
                     return result;
@@ -130,6 +132,25 @@ final class PackQueuePass {
             metadataBytes += pack.metadataBytes();
             return CompletableFuture.allOf();
         });
+    }
+
+    /** Frees the garbage that was too little for a compaction before its pool became full. */
+    private CompletableFuture<Void> eraseEarly() {
+        return PackTask.FIRST.eachPageWhile(
+                bucket.index(),
+                PAGE,
+                entry -> bucket.isAnyPoolFull(),
+                page -> runPage(page.stream()
+                        .filter(entry -> isNeededEarly(PackTask.of(entry)))
+                        .toList()));
+    }
+
+    /** The task of a pack that was shrunk in the full pool is due sooner, and so is not repeated in each pass. */
+    private boolean isNeededEarly(PackTask task) {
+        Instant latestRetry = bucket.now().plus(bucket.settings().lease().multipliedBy(PackCompaction.RETRY_IF_FULL));
+        return task.kind() == PackTask.Kind.ERASE
+                && task.due().isAfter(latestRetry)
+                && bucket.isFull(task.pack().place());
     }
 
     private CompletableFuture<Boolean> endWithoutPack(PackTask task) {

@@ -434,6 +434,25 @@ class PackTest {
         deleteAllAndAssertEmptyPool();
     }
 
+    @Test
+    void aPoolThatBecomesFullGetsTheSpaceOfEarlierDeletions() {
+        PackMaintenance packs = new PackMaintenance(s3.layer);
+        putAndPack(40);
+        IntStream.range(10, 18).forEach(i -> delete("key" + i));
+        simulation.runFor(Duration.ofSeconds(70));
+        get(packs.run());
+        get(packs.run());
+        int before = contents(GatewayPools.DATA).size();
+        assertThat(before).isGreaterThan(40 * SIZE);
+
+        command("osd pool set-quota", "pool", GatewayPools.DATA, "field", "max_bytes", "val", "1000");
+        simulation.runFor(Duration.ofSeconds(30));
+        get(packs.run());
+
+        assertThat(contents(GatewayPools.DATA).size()).isLessThanOrEqualTo(before - 8 * SIZE);
+        assertExactlyTheStoredObjects();
+    }
+
     private void defineColdClass() {
         get(s3.layer
                 .settings()
