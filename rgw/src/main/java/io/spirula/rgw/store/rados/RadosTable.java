@@ -1,7 +1,5 @@
 package io.spirula.rgw.store.rados;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
