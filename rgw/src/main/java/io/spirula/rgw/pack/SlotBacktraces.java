@@ -36,7 +36,7 @@ public final class SlotBacktraces implements SharedBlobAttributes {
     private final PackStore packs;
     private final SmallVersionFormat format;
 
-    /** Has an entry for each pack with a write in flight. */
+    /** The next write of each pack that has one in flight. */
     private final Map<BlobAddress, NextWrite> waiting = new HashMap<>();
 
     /** The callers that wait for the next read, for each pack with a read in flight. Each belongs to a request. */

@@ -43,7 +43,7 @@ public final class Packer implements PackIntake, AutoCloseable {
     /** The backlogs that are not empty, by a placement target of their pools. */
     private final Map<String, PoolBacklog> backlogs = new TreeMap<>();
 
-    /** Is bounded, because each element belongs to a request in flight. Only the reactor uses it. */
+    /** The waiting uploads, which the requests in flight bound. Only the reactor uses the list. */
     private final List<WaitingUpload> waiting = new ArrayList<>();
 
     private boolean isTicking;

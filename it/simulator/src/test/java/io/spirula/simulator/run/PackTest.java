@@ -107,9 +107,7 @@ class PackTest {
             packs = new PackMaintenance(layer, SETTINGS);
         }
 
-        /**
-         * Lets the gateway make some calls of its store, and then freezes it. Returns false if it has finished before.
-         */
+        /** Freezes the gateway after some calls of its store. Returns false if it has finished before. */
         boolean freezesDuringMaintenance(int calls, Duration time) {
             int before = counter.calls();
             CompletableFuture<Void> task = packs.runAllNow();

@@ -69,7 +69,7 @@ public final class RadosMetadataCopy implements MetadataCopy {
 
     private boolean isDrainQueued;
 
-    /** Whether the data pool has been too slow since its last answer, so that changes do not wait for it. */
+    /** True if the data pool has been too slow since its last answer, so that changes do not wait for it. */
     private boolean isLagging;
 
     /** Creates the access. {@code notices} is the object in the control pool that all gateways watch. */

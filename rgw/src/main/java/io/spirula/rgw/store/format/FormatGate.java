@@ -47,7 +47,7 @@ public final class FormatGate {
         return format;
     }
 
-    /** Lets this driver write a format from now on. */
+    /** Permits this driver to write a format from now on. */
     public void raise(StoreFormat reached) {
         if (!format.includes(reached)) {
             format = reached;

@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
+import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.OmapValues;
 import io.spirula.rgw.store.rados.omap.ShardCounters;
@@ -11,6 +12,7 @@ import io.spirula.rgw.store.rados.omap.ShardOmapStore;
 import io.spirula.rgw.store.rados.omap.ShardState;
 import io.spirula.rgw.store.rados.omap.ShardWrite;
 import io.spirula.rgw.store.rados.summary.ShardDirectory;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link RowCompareAndSet} translated to the omap keys and values of a shard object. */
 final class OmapChange {
+    private static final Set<TableSection> OF_PACKING =
+            EnumSet.of(TableSection.BODY, TableSection.PACK_NOTE, TableSection.PACK_QUEUE);
+
     final Bytes row;
     final Map<String, Long> counters;
     final boolean isRefusedIfSealed;
@@ -48,7 +53,7 @@ final class OmapChange {
     /** The time at which this change was queued in its {@link ShardWriteBatcher}. */
     long queuedNanos;
 
-    /** Whether this change adds a multipart upload that the table's summary does not know of yet. */
+    /** True if this change adds a multipart upload that the table's summary does not know of yet. */
     boolean isUnannounced;
 
     OmapChange(RowCompareAndSet change) {
@@ -124,5 +129,12 @@ final class OmapChange {
 
     static long weight(Bytes key, Bytes value) {
         return value.isEmpty() ? 0 : ShardCounters.weight(key, value);
+    }
+
+    /** Returns whether this change shrinks its shard by removing other entries than packing does. */
+    boolean isDeletion() {
+        return weight < 0
+                && removed.stream()
+                        .anyMatch(key -> OF_PACKING.stream().noneMatch(section -> section.code() == key.get(0)));
     }
 }

@@ -193,7 +193,7 @@ final class Resharder {
             inBackground("split", shards, shard, () -> splitIfLarge(shards, shard, limit));
         } else if (shard.bytesRemoved > limit / 16) {
             shard.bytesRemoved = 0;
-            inBackground("merge", shards, shard, () -> mergeWhileSmall(shards, shard, limit / 4));
+            inBackground("merge", shards, shard, () -> mergeIfSmall(shards, shard, limit / 4));
         }
     }
 
@@ -231,6 +231,19 @@ final class Resharder {
                     }
                     return new ShardSplit(random, shards, shard).split(sum.state(), size, limit);
                 });
+    }
+
+    /** Packing removes bodies all the time, so after it a shard is read only if its size estimate is small. */
+    private CompletableFuture<Boolean> mergeIfSmall(ShardMap shards, TableShard shard, long limit) {
+        if (shard.hasDeletions) {
+            shard.hasDeletions = false;
+            return mergeWhileSmall(shards, shard, limit);
+        }
+        return new ShardCountersReader(shards.objects(), random)
+                .shard(shard.object)
+                .thenCompose(sum -> sum.tally().weight() < limit / 2
+                        ? mergeWhileSmall(shards, shard, limit)
+                        : ShortCircuitSteps.done(false));
     }
 
     /** Merges a shard with adjacent shards as long as the estimated size of a pair is below {@code limit} bytes. */

@@ -121,6 +121,7 @@ final class ShardWriteBatcher {
         if (middle != null) {
             context.resharder().overloaded(shards, shard, middle);
         }
+        shard.hasDeletions = shard.hasDeletions || batch.stream().anyMatch(OmapChange::isDeletion);
         context.resharder()
                 .changed(shards, shard, batch.stream().mapToLong(c -> c.weight).sum());
         next();

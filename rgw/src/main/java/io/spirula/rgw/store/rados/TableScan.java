@@ -34,7 +34,7 @@ final class TableScan {
     private Table.@Nullable Entry tombstone;
     private Instant completeUntil = Instant.MAX;
 
-    /** Whether the table's summary decides which further shards are read. */
+    /** True if the table's summary decides which further shards are read. */
     boolean usesSummary;
 
     /**

@@ -27,6 +27,9 @@ final class TableShard {
     /** The estimated bytes that this gateway has removed since it last checked whether the shard can be merged. */
     long bytesRemoved;
 
+    /** True if these removals include deletions, which may free more than they subtract from the size estimate. */
+    boolean hasDeletions;
+
     /** True while this gateway measures, splits, merges or watches the shard. */
     boolean busy;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.support.Tier;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.rados.omap.OmapKeys;
 import io.spirula.rgw.store.rados.omap.ShardState;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,5 +127,21 @@ class ShardMergeTest extends TableSimulation {
         get(new RadosTableLifecycle(other.access, TABLE).drop());
         reactor.runUntil(Duration.ofMinutes(1), merge::isDone);
         assertThat(objects).isEmpty();
+    }
+
+    @Test
+    void theRemovalOfPackedBodiesDoesNotRereadShardsThatStayTooLargeForAMerge() {
+        Gateway gateway = new Gateway(new Random(1), SETTINGS.withShardBytes(1 << 20));
+        createShards(gateway);
+        List<Bytes> rows =
+                IntStream.range(1000, 1600).mapToObj(i -> Bytes.of("" + i)).toList();
+        rows.forEach(row -> get(
+                gateway.table.commit(new RowCompareAndSet(row).put(CURRENT, row).put(BODY, Bytes.zeros(500)))));
+        settle();
+        long before = gateway.access.pairsRead;
+
+        rows.forEach(row -> get(gateway.table.commit(new RowCompareAndSet(row).removeOfSize(BODY, 500))));
+
+        assertThat(gateway.access.pairsRead - before).isLessThan(rows.size());
     }
 }
