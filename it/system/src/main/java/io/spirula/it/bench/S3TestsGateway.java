@@ -52,6 +52,7 @@ public final class S3TestsGateway {
      */
     public static void main(String[] args) throws IOException {
         NettyReactor reactor = NettyReactor.start("rgw");
+        PackSettings packs = PackSettings.DEFAULT;
         GatewaySettings settings = new GatewaySettings(
                 List.of(),
                 List.of(),
@@ -76,7 +77,9 @@ public final class S3TestsGateway {
                 true,
                 GatewayStorageLayer.MAX_PUT_BYTES,
                 null,
-                PackSettings.DEFAULT);
+                // Without a delay, the tests meet packed objects.
+                new PackSettings(
+                        packs.packBytes(), Duration.ZERO, packs.backlogBytes(), packs.eraseWithin(), packs.lease()));
         GatewayServer gateway =
                 GatewayServer.open(reactor, store(reactor, args), settings).join();
         GatewayStorageLayer objects = gateway.objects();

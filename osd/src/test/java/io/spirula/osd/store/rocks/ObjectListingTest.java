@@ -179,7 +179,6 @@ class ObjectListingTest {
             commit(new Transaction().add(PG, new ObjectChange.OmapRemove(LAST, keys)));
         }
         assertThat(omapKeys()).as("waits until the database has the changes").hasSize(3);
-        assertThat(lookUp(this::omapKeys, () -> {})).containsExactly("b", "c", "e");
 
         scansElsewhere.drainPermits();
         int[] attempts = {0};
@@ -190,6 +189,10 @@ class ObjectListingTest {
         store.submit(omapSet("a5"), () -> {});
         reactor.runUntil(() -> !results.isEmpty());
         assertThat(results).containsExactly(List.of("a5", "b", "c", "e"));
+
+        store.lookUp(this::omapKeys, results::add);
+        reactor.runUntil(() -> results.size() == 2);
+        assertThat(results.getLast()).as("with the known gaps").isEqualTo(results.getFirst());
     }
 
     @Test
