@@ -54,8 +54,9 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
                 .entries()) {
             ObjectVersion version = entry.version();
             String name = bucket.name() + "/" + entry.key().utf8() + " " + version.id();
-            lines.add(name + (entry.latest() ? " latest " : " ") + version.moved("", ObjectVersion.DataLocation.NONE)
-                    + " " + version.acl().hex());
+            lines.add(name + (entry.latest() ? " latest " : " ")
+                    + version.withoutMoveMark().moved("", ObjectVersion.DataLocation.NONE) + " "
+                    + version.acl().hex());
             ids.add(version.id());
             if (!version.equals(realm.await(objects.find(entry.key(), version.id())))) {
                 throw new SimulationFailure(name + " is listed, and cannot be found by its id");

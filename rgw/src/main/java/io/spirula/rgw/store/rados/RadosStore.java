@@ -1,5 +1,6 @@
 package io.spirula.rgw.store.rados;
 
+import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
@@ -37,8 +38,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -344,12 +343,12 @@ public final class RadosStore implements GatewayStore {
     /** Publishes the last writes, which saves the other gateways a sweep. */
     private void flushSummaries() {
         try {
-            context.call(() -> AsyncLoop.each(List.copyOf(tables.values()), PARALLEL_FLUSHES, ShardMap::flushSummary))
-                    .get(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+            BlockingReactorCall.join(
+                    context.reactor(),
+                    () -> AsyncLoop.each(List.copyOf(tables.values()), PARALLEL_FLUSHES, ShardMap::flushSummary),
+                    FLUSH_TIMEOUT);
+        } catch (StoreException | TimeoutException e) {
             context.resharder().background().failed("update the summaries of tables before closing", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }
