@@ -56,14 +56,6 @@ public final class ClientBootstrap {
     }
 
     /**
-     * Returns an environment like {@link RadosEnvironment#on}, in which large reads return their data in
-     * {@linkplain PooledBuffer pooled off-heap buffers} instead of heap arrays.
-     */
-    public static RadosEnvironment lendingEnvironment(NettyReactor reactor, DataBufferPool buffers) {
-        return RadosEnvironment.on(reactor, buffers);
-    }
-
-    /**
      * Returns the keyring from the option {@code key}, else from the file {@code keyfile}, else from the first existing
      * file of {@code keyring}. The keyring is empty if there is no such source.
      *

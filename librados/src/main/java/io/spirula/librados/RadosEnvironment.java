@@ -40,16 +40,12 @@ public final class RadosEnvironment {
      * @param reactor the application's event loop
      */
     public static RadosEnvironment on(NettyReactor reactor) {
-        return on(reactor, DataBufferPool.NONE);
-    }
-
-    static RadosEnvironment on(NettyReactor reactor, DataBufferPool buffers) {
         RandomGenerator random = new SecureRandom();
         return new RadosEnvironment(
                 reactor,
                 random,
                 NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS)
-                        .adjusted(o -> o.withLentData(buffers)));
+                        );
     }
 
     /** {@return the reactor on which the client runs} */

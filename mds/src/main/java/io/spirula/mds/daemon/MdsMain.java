@@ -122,7 +122,7 @@ public final class MdsMain {
                     program.heapBytes(),
                     reactor,
                     random,
-                    NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
+                    program.messengers(reactor, random, DaemonMessages.REGISTRY)
                             .adjusted(o ->
                                     o.withPorts(BindAddressPicker.ports(config)).withHeap(program.heapBytes())),
                     address,

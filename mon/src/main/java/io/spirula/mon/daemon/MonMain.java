@@ -198,14 +198,14 @@ public final class MonMain {
                     random,
                     store,
                     commits,
-                    messengers(reactor, random, config, program.heapBytes()),
+                    messengers(reactor, random, config, program),
                     config,
                     metadata(program.hostMetadata()),
                     (link, context) -> {
                         manager.complete(managers.on(
                                         managerReactor,
                                         random,
-                                        messengers(managerReactor, random, config, program.heapBytes()),
+                                        messengers(managerReactor, random, config, program),
                                         error -> crashes.record(managerName, error))
                                 .create(link, context));
                         return manager.join();
@@ -269,9 +269,8 @@ public final class MonMain {
     }
 
     private static MessengerFactory messengers(
-            NettyReactor reactor, RandomGenerator random, Config config, long heapBytes) {
-        return NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
-                .adjusted(o -> o.withHeap(heapBytes).withPorts(BindAddressPicker.ports(config)));
+            NettyReactor reactor, RandomGenerator random, Config config, DaemonOwner program) { return program.messengers(reactor, random, DaemonMessages.REGISTRY)
+                .adjusted(o -> o.withHeap(program.heapBytes()).withPorts(BindAddressPicker.ports(config)));
     }
 
     /** Returns the properties of the monitor and its host, as {@code ceph mon metadata} shows them. */

@@ -145,7 +145,7 @@ public final class OsdRunner {
                     reactor,
                     random,
                     store,
-                    NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
+                    program.messengers(reactor, random, DaemonMessages.REGISTRY)
                             .adjusted(o -> o.withPorts(ports).withLentData(DataBufferPool.SHARED)),
                     clients(config),
                     monitors,

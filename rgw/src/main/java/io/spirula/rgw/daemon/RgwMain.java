@@ -1,5 +1,8 @@
 package io.spirula.rgw.daemon;
 
+import io.spirula.common.msgr.MessageRegistry;
+import java.util.random.RandomGenerator;
+import java.security.SecureRandom;
 import static io.spirula.common.config.ClientConf.MON_HOST;
 import static io.spirula.common.config.GlobalConf.ADMIN_SOCKET;
 import static io.spirula.common.config.RgwConf.RGW_CONSOLE_PORT;
@@ -265,7 +268,8 @@ public final class RgwMain {
         try {
             do {
                 NettyReactor reactor = newReactor();
-                RadosEnvironment environment = ClientBootstrap.lendingEnvironment(reactor, buffers);
+                RandomGenerator random = new SecureRandom();
+RadosEnvironment environment = ClientBootstrap.environment(reactor, random, program.messengers(reactor, random, MessageRegistry.CLIENTS).adjusted(o -> o.withLentData(buffers)));
                 // Only one thread may change a configuration, and each client does that for the monitors.
                 clients.add(connect(clients.isEmpty() ? config : config.with(Map.of()), environment));
                 if (all.isEmpty()) {

@@ -61,7 +61,9 @@ public final class Bytes implements Comparable<Bytes> {
         return indirect;
     }
 
-    private byte[] array() {
+    int @Nullable [] knownSums() { return sums; }
+
+private byte[] array() {
         return array != null
                 ? array
                 : java.util.Objects.requireNonNull(indirect).toArray();

@@ -20,7 +20,7 @@ public final class DataBufferPool {
      * The size in bytes up to which data is copied instead of pooled, because a copy is cheaper than a separate system
      * call.
      */
-    private static final int LARGEST_COPIED = 32 << 10;
+    static final int LARGEST_COPIED = 32 << 10;
 
     private static final int ALIGNMENT = 4096;
 

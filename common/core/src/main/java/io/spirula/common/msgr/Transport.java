@@ -1,5 +1,6 @@
 package io.spirula.common.msgr;
 
+import org.jspecify.annotations.Nullable;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.EntityAddr;
@@ -56,7 +57,13 @@ public interface Transport {
         /** Stops or resumes callbacks for received bytes. Bytes that have arrived meanwhile are delivered first. */
         void setReading(boolean on);
 
-        /** Returns the local address of the link. Its port is meaningless. */
+        /**
+ * Returns whether the other end is in this process. It then {@linkplain ByteSource#take takes} the very bytes that are
+ * written, which nobody can read or damage on the way.
+ */
+default boolean isLocal() { return false; }
+
+/** Returns the local address of the link. Its port is meaningless. */
         EntityAddr localAddress();
 
         EntityAddr remoteAddress();
@@ -100,6 +107,12 @@ public interface Transport {
         int available();
 
         void read(byte[] target, int at, int count);
+
+/**
+ * Removes the bytes of the sender's next write from a {@linkplain ByteStreamConnection#isLocal local} link, without a copy.
+ * Returns null if they have not arrived.
+ */
+default @Nullable Bytes take() { return null; }
 
         /**
          * Moves received bytes to {@code target} until it is full or none are left. If it is not full yet, the source

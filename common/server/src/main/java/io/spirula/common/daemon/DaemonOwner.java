@@ -1,5 +1,9 @@
 package io.spirula.common.daemon;
 
+import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.netty.NettyMessenger;
+import io.spirula.common.msgr.MessengerFactory;
+import java.util.random.RandomGenerator;
 import static io.spirula.common.config.OsdConf.OSD_OP_THREAD_SUICIDE_TIMEOUT;
 
 import io.spirula.common.config.Config;
@@ -94,8 +98,11 @@ public abstract class DaemonOwner {
         return NettyReactor.start(name, onFailure);
     }
 
-    /**
-     * Begins to record the daemon's crashes. The caller must start the posting of the reports.
+    /** Returns the factory of the daemon's messengers on one of its reactors. */
+public MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, MessageRegistry messages) { return NettyMessenger.factory(reactor, random, messages); }
+
+/**
+ * Begins to record the daemon's crashes. The caller must start the posting of the reports.
      *
      * @param data the option for the daemon's directory, or null if it has none
      */

@@ -54,7 +54,8 @@ class ClientDependenciesTest {
                 .toList();
         assertThat(packages).containsExactlyInAnyOrder("""
             auth config encoding env event format maps maps.fs maps.mgr maps.mon maps.pool message message.cephfs
-            message.mgr message.mon message.op metrics monclient msgr msgr.netty pg pg.stats rbd tenant types
+            message.mgr message.mon message.op metrics monclient msgr msgr.local msgr.netty
+            pg pg.stats rbd tenant types
             """.strip().split("\\s+", -1));
     }
 }

@@ -1,5 +1,7 @@
 package io.spirula.common.msgr.netty;
 
+import io.spirula.common.msgr.local.LocalNetwork;
+import io.spirula.common.msgr.Transport;
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthServer;
 import io.spirula.common.msgr.AsyncMessenger;
@@ -52,8 +54,15 @@ public final class NettyMessenger implements Messenger {
                 new NettyMessenger(reactor, self, options, client, server, random, messages);
     }
 
-    @Override
-    public void setDispatcher(Dispatcher dispatcher) {
+    /** Returns a factory of messengers that reach those in {@code local} without sockets. */
+public static MessengerFactory factory(NettyReactor reactor, RandomGenerator random, MessageRegistry messages, LocalNetwork local) {
+ return (self, options, client, server) -> {
+   Transport transport = local.join(reactor, reactor.ended(), new NettyTransport(reactor, options));
+   return new AsyncMessenger(reactor, transport, self, options, client, server, random, messages::decodeFrom);
+ };
+}
+
+@Override public void setDispatcher(Dispatcher dispatcher) {
         messenger.setDispatcher(dispatcher);
     }
 

@@ -1,5 +1,8 @@
 package io.spirula.common.msgr.netty;
 
+import java.util.concurrent.CompletionStage;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -48,22 +51,25 @@ public final class NettyReactor implements Reactor, AutoCloseable {
         }
     };
 
-    private final MultiThreadIoEventLoopGroup group;
+    /** The time after which tasks yield to sockets and timers. With Netty's second, messages from daemons of the same process would starve them. */
+private static final long TASK_QUANTUM_MS = 1;
+
+
     private final EventLoop loop;
     private final boolean epoll;
     private final Consumer<Throwable> onFailure;
     private final AtomicLong finishedTasks = new AtomicLong();
     private final CompletableFuture<Void> aborted = new CompletableFuture<>();
-    private volatile @Nullable Thread thread;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+private volatile @Nullable Thread thread;
 
     private NettyReactor(String name, boolean epoll, Consumer<Throwable> onFailure) {
         this.epoll = epoll;
         this.onFailure = onFailure;
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         ThreadFactory named = new DefaultThreadFactory(name, true);
-        ThreadFactory remembered = task -> thread = named.newThread(task);
-        group = new MultiThreadIoEventLoopGroup(1, remembered, handlers);
-        loop = group.next();
+        ThreadFactory remembered = task -> thread = named.newThread(() -> { try { task.run(); } finally { ended.complete(null); } });
+        loop = new SingleThreadIoEventLoop(null, remembered, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASK_QUANTUM_MS);
     }
 
     /** Starts a reactor on a thread with the given name. Exceptions of its tasks are logged. */
@@ -170,7 +176,7 @@ public final class NettyReactor implements Reactor, AutoCloseable {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // A caller that must wait uses awaitTermination.
     public void close() {
-        group.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        loop.shutdownGracefully(0, 2, TimeUnit.SECONDS);
     }
 
     /**
@@ -178,7 +184,7 @@ public final class NettyReactor implements Reactor, AutoCloseable {
      * sockets are closed. Any thread may call this.
      */
     public void abort(RuntimeException why) {
-        aborted.completeExceptionally(why);
+        aborted.completeExceptionally(why); ended.complete(null);
         close();
     }
 
@@ -187,7 +193,10 @@ public final class NettyReactor implements Reactor, AutoCloseable {
         return aborted;
     }
 
-    boolean isAborted() {
+    /** Returns a stage that completes when the reactor is aborted or its thread ends. */
+CompletionStage<Void> ended() { return ended; }
+
+boolean isAborted() {
         return aborted.isDone();
     }
 
