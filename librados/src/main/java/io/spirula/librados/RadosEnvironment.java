@@ -1,6 +1,5 @@
 package io.spirula.librados;
 
-import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.FutureWaiter;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.msgr.MessageRegistry;
@@ -41,11 +40,7 @@ public final class RadosEnvironment {
      */
     public static RadosEnvironment on(NettyReactor reactor) {
         RandomGenerator random = new SecureRandom();
-        return new RadosEnvironment(
-                reactor,
-                random,
-                NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS)
-                        );
+        return new RadosEnvironment(reactor, random, NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS));
     }
 
     /** {@return the reactor on which the client runs} */

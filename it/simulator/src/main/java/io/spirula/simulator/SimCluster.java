@@ -69,6 +69,9 @@ public final class SimCluster {
             boolean hasRealStores) {
         this.simulation = simulation;
         network = new SimNetwork(simulation);
+        if (hasRealStores) {
+            network.usePooledBuffers();
+        }
         operator = new SimHost(simulation, "operator");
         List<EntityAddr> addrs = IntStream.rangeClosed(1, monitorCount)
                 .mapToObj(i -> EntityAddr.msgr2("10.0.0." + i, 3300, 0))

@@ -1,5 +1,6 @@
 package io.spirula.simulator;
 
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.message.Message;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.types.EntityAddr;
@@ -57,6 +58,8 @@ public final class SimNetwork {
 
     private final Map<SimHost, FaultRate> streamFaults = new HashMap<>();
     private TcpSettings tcp = TcpSettings.USUAL;
+    private boolean hasLocalLinks;
+    private DataBufferPool buffers = DataBufferPool.NONE;
     private long socketsOpened;
     private final Set<DirectedHostPair> cuts = new HashSet<>();
     private long leastDelayNanos = 50_000;
@@ -86,6 +89,27 @@ public final class SimNetwork {
     /** Sets the behavior of TCP, also for the connections that are open. */
     public void setTcp(TcpSettings settings) {
         tcp = settings;
+    }
+
+    /** Makes most new connections hand their buffers over, as those between the daemons of one process do. */
+    public void useLocalLinks() {
+        hasLocalLinks = true;
+    }
+
+    boolean drawLocal() {
+        return hasLocalLinks && random.nextInt(4) != 0;
+    }
+
+    /**
+     * Gives pooled buffers to the OSDs and gateways that start from now on. The pool never runs out, because the
+     * garbage collector would decide when.
+     */
+    public void usePooledBuffers() {
+        buffers = DataBufferPool.of(1L << 40);
+    }
+
+    public DataBufferPool buffers() {
+        return buffers;
     }
 
     TcpSettings tcp() {

@@ -72,7 +72,7 @@ public final class SimOsd {
     private MemoryStore store;
     private OsdDaemon daemon;
     private Runnable beforeWrite = () -> {};
-    private DataBufferPool buffers = DataBufferPool.NONE;
+    private @Nullable DataBufferPool buffers;
 
     /**
      * Creates a simulated OSD with its host and its disk.
@@ -296,7 +296,8 @@ public final class SimOsd {
                 host,
                 random,
                 real == null ? store : real.open(store, () -> beforeWrite.run(), this::leave),
-                network.messengers(host).adjusted(options -> options.withLentData(buffers)),
+                network.messengers(host)
+                        .adjusted(options -> options.withLentData(buffers != null ? buffers : network.buffers())),
                 clients.withHeldMax(clients.heldBytesMax(), Math.toIntExact(config.get(OSD_CLIENT_MESSAGE_CAP))),
                 MonInfo.unnamed(blueprint.monitors()),
                 MonClientSettings.of(config),

@@ -1,10 +1,15 @@
 package io.spirula.simulator;
 
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.msgr.Transport;
 import io.spirula.common.types.EntityAddr;
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As in TCP, one end may be gone while the other is still open (a half-open connection). The open end learns of that
  * only when it sends something, which is answered with a reset.
+ *
+ * <p>A {@linkplain #isLocal local} link lends the written pieces to its peer. It has the same faults, except flipped
+ * bits.
  */
 final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteSource {
     /** Bytes in flight. A segment without bytes is the end of the stream (FIN). */
-    private record Segment(byte[] bytes, long arrivalNanos) {}
-
-    private static final byte[] NO_BYTES = {};
+    private record Segment(List<Bytes> pieces, long arrivalNanos) {}
 
     private final SimTransport transport;
     private final SimNetwork network;
@@ -36,7 +42,9 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
     /** True once this end neither sends nor receives. The process may not know that yet. */
     private boolean dead;
 
-    private final ByteArrayOutputStream unflushed = new ByteArrayOutputStream(0);
+    private boolean isLocal;
+    private final List<Bytes> unflushed = new ArrayList<>();
+    private long unflushedBytes;
     private final ArrayDeque<Segment> inFlight = new ArrayDeque<>(2);
     /** The number of flushed bytes that the peer has not read yet. */
     private long backlogBytes;
@@ -49,7 +57,7 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
 
     private boolean awaitsWritable;
 
-    private final ArrayDeque<byte[]> unread = new ArrayDeque<>(2);
+    private final ArrayDeque<Bytes> unread = new ArrayDeque<>(2);
     private int readOffset;
     private boolean reading = true;
     private boolean peerHasClosed;
@@ -70,6 +78,8 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
         SimSocket far = new SimSocket(server, serverAddr, clientAddr);
         near.peer = far;
         far.peer = near;
+        near.isLocal = client.network.drawLocal();
+        far.isLocal = near.isLocal;
         return near;
     }
 
@@ -97,30 +107,61 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
 
     @Override
     public void write(byte[] source, int from, int length) {
-        if (!dead) {
-            unflushed.write(source, from, length);
+        write(Bytes.wrap(Arrays.copyOfRange(source, from, from + length)));
+    }
+
+    @Override
+    public void write(Bytes bytes) {
+        if (!dead && !bytes.isEmpty()) {
+            unflushed.add(isLocal ? PooledBuffer.lend(bytes) : bytes.isOnHeap() ? bytes : copy(bytes));
+            unflushedBytes += bytes.size();
         }
+    }
+
+    /** Copies pooled bytes as the kernel does, which leaves no copy with their sender. */
+    private static Bytes copy(Bytes bytes) {
+        ByteBuffer copy = ByteBuffer.allocate(bytes.size());
+        ScatteredBytes.visit(bytes, (view, from, length) -> copy.put(view.slice(from, length)));
+        return Bytes.wrap(copy.array());
+    }
+
+    @Override
+    public boolean isLocal() {
+        return isLocal;
     }
 
     @Override
     public void flush() {
-        if (dead || unflushed.size() == 0) {
+        if (dead || unflushed.isEmpty()) {
             return;
         }
-        byte[] rest = unflushed.toByteArray();
-        unflushed.reset();
-        backlogBytes += rest.length;
-        while (rest.length > 1 && network.random().nextInt(network.tcp().splitOneIn()) == 0) {
-            int length = network.random().nextInt(1, rest.length);
-            send(Arrays.copyOf(rest, length));
-            rest = Arrays.copyOfRange(rest, length, rest.length);
+        backlogBytes += unflushedBytes;
+        if (isLocal) {
+            send(List.copyOf(unflushed));
+        } else {
+            sendSplit(Bytes.concat(unflushed));
         }
-        send(rest);
+        dropUnflushed();
     }
 
-    private void send(byte[] bytes) {
+    private void dropUnflushed() {
+        unflushed.clear();
+        unflushedBytes = 0;
+    }
+
+    private void sendSplit(Bytes bytes) {
+        Bytes rest = bytes;
+        while (rest.size() > 1 && network.random().nextInt(network.tcp().splitOneIn()) == 0) {
+            int length = network.random().nextInt(1, rest.size());
+            send(List.of(rest.slice(0, length)));
+            rest = rest.slice(length, rest.size() - length);
+        }
+        send(List.of(rest));
+    }
+
+    private void send(List<Bytes> pieces) {
         lastArrivalNanos = Math.max(lastArrivalNanos, simulation.nowNanos() + network.delayNanos());
-        inFlight.add(new Segment(bytes, lastArrivalNanos));
+        inFlight.add(new Segment(pieces, lastArrivalNanos));
         if (inFlight.size() == 1) {
             scheduleArrival();
         }
@@ -158,25 +199,30 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
             return;
         }
         retransmittedNanos = 0;
-        byte[] bytes = inFlight.remove().bytes;
+        List<Bytes> pieces = inFlight.remove().pieces;
         scheduleArrival();
-        SimNetwork.StreamFault fault = bytes.length == 0 ? null : network.drawFault(host, to.host);
+        SimNetwork.StreamFault fault = pieces.isEmpty() ? null : network.drawFault(host, to.host);
         if (fault == null) {
-            to.receive(bytes);
+            to.receive(pieces);
+        } else if (isLocal) {
+            endAfter(pieces.subList(0, 1 + network.random().nextInt(pieces.size())), fault);
         } else {
-            arriveDamaged(bytes, fault);
+            arriveDamaged(pieces.getFirst().toArray(), fault);
         }
     }
 
     private void arriveDamaged(byte[] bytes, SimNetwork.StreamFault fault) {
-        SimSocket to = peer();
         int at = network.random().nextInt(bytes.length);
         if (fault == SimNetwork.StreamFault.FLIPPED_BIT) {
             bytes[at] ^= (byte) (1 << network.random().nextInt(Byte.SIZE));
-            to.receive(bytes);
-            return;
+            peer().receive(List.of(Bytes.wrap(bytes)));
+        } else {
+            endAfter(List.of(Bytes.wrap(bytes, 0, network.random().nextBoolean() ? bytes.length : at + 1)), fault);
         }
-        to.receive(network.random().nextBoolean() ? bytes : Arrays.copyOf(bytes, at + 1));
+    }
+
+    private void endAfter(List<Bytes> last, SimNetwork.StreamFault fault) {
+        peer().receive(last);
         dropInFlight();
         if (fault == SimNetwork.StreamFault.RESET) {
             reset();
@@ -212,7 +258,7 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
     }
 
     private boolean hasWindow() {
-        return backlogBytes + unflushed.size() < network.tcp().windowBytes();
+        return backlogBytes + unflushedBytes < network.tcp().windowBytes();
     }
 
     /** Tells a blocked sender, after a network delay, that its peer has read enough. */
@@ -229,11 +275,11 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
 
     // ---- receiving
 
-    private void receive(byte[] bytes) {
-        if (bytes.length == 0) {
+    private void receive(List<Bytes> pieces) {
+        if (pieces.isEmpty()) {
             peerHasClosed = true;
         } else {
-            unread.add(bytes);
+            unread.addAll(pieces);
         }
         deliver();
     }
@@ -260,8 +306,8 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
 
     @Override
     public int available() {
-        byte[] first = unread.peek();
-        return first == null ? 0 : first.length - readOffset;
+        Bytes first = unread.peek();
+        return first == null ? 0 : first.size() - readOffset;
     }
 
     @Override
@@ -269,14 +315,20 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
         if (count == 0) {
             return;
         }
-        byte[] first = unread.element();
-        System.arraycopy(first, readOffset, target, at, count);
+        Bytes first = unread.element();
+        System.arraycopy(first.backingArray(), first.backingOffset() + readOffset, target, at, count);
         peer().backlogBytes -= count;
         readOffset += count;
-        if (readOffset == first.length) {
+        if (readOffset == first.size()) {
             unread.remove();
             readOffset = 0;
         }
+    }
+
+    @Override
+    public @Nullable Bytes take() {
+        peer().backlogBytes -= available();
+        return unread.poll();
     }
 
     // ---- ending
@@ -285,7 +337,7 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
     public void close() {
         if (!dead) {
             flush();
-            send(NO_BYTES);
+            send(List.of());
             die();
         }
         closed = true;
@@ -295,7 +347,7 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
      * Closes the socket of a process that has crashed. Behind a cut link, the peer is not told, as after a power loss.
      */
     void crash() {
-        unflushed.reset();
+        dropUnflushed();
         boolean silent = network.isCut(host, peer().host);
         if (silent || !network.tcp().sendsAfterCrash()) {
             dropInFlight();
@@ -323,7 +375,7 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
 
     private void die() {
         dead = true;
-        unflushed.reset();
+        dropUnflushed();
         unread.clear();
         transport.forget(this);
         peer().scheduleArrival(); // The peer's segments now cause an event on its own host.

@@ -22,7 +22,6 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.mgrlink.MonToMgrInterface;
 import io.spirula.common.msgr.MessengerFactory;
-import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
@@ -269,7 +268,8 @@ public final class MonMain {
     }
 
     private static MessengerFactory messengers(
-            NettyReactor reactor, RandomGenerator random, Config config, DaemonOwner program) { return program.messengers(reactor, random, DaemonMessages.REGISTRY)
+            NettyReactor reactor, RandomGenerator random, Config config, DaemonOwner program) {
+        return program.messengers(reactor, random, DaemonMessages.REGISTRY)
                 .adjusted(o -> o.withHeap(program.heapBytes()).withPorts(BindAddressPicker.ports(config)));
     }
 

@@ -26,7 +26,6 @@ import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.PortRange;
-import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityId;

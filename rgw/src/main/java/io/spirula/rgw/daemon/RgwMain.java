@@ -1,8 +1,5 @@
 package io.spirula.rgw.daemon;
 
-import io.spirula.common.msgr.MessageRegistry;
-import java.util.random.RandomGenerator;
-import java.security.SecureRandom;
 import static io.spirula.common.config.ClientConf.MON_HOST;
 import static io.spirula.common.config.GlobalConf.ADMIN_SOCKET;
 import static io.spirula.common.config.RgwConf.RGW_CONSOLE_PORT;
@@ -35,6 +32,7 @@ import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
 import io.spirula.common.monclient.InitialMonitors;
+import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityType;
 import io.spirula.console.s3.GatewayEndpoint;
@@ -56,6 +54,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -69,6 +68,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -269,7 +269,11 @@ public final class RgwMain {
             do {
                 NettyReactor reactor = newReactor();
                 RandomGenerator random = new SecureRandom();
-RadosEnvironment environment = ClientBootstrap.environment(reactor, random, program.messengers(reactor, random, MessageRegistry.CLIENTS).adjusted(o -> o.withLentData(buffers)));
+                RadosEnvironment environment = ClientBootstrap.environment(
+                        reactor,
+                        random,
+                        program.messengers(reactor, random, MessageRegistry.CLIENTS)
+                                .adjusted(o -> o.withLentData(buffers)));
                 // Only one thread may change a configuration, and each client does that for the monitors.
                 clients.add(connect(clients.isEmpty() ? config : config.with(Map.of()), environment));
                 if (all.isEmpty()) {

@@ -61,9 +61,11 @@ public final class Bytes implements Comparable<Bytes> {
         return indirect;
     }
 
-    int @Nullable [] knownSums() { return sums; }
+    int @Nullable [] knownSums() {
+        return sums;
+    }
 
-private byte[] array() {
+    private byte[] array() {
         return array != null
                 ? array
                 : java.util.Objects.requireNonNull(indirect).toArray();

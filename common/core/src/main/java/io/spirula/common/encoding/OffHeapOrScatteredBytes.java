@@ -1,6 +1,7 @@
 package io.spirula.common.encoding;
 
 import org.jspecify.annotations.Nullable;
+
 /**
  * The content of {@link Bytes} that is not in one heap array, but off-heap or scattered. It is copied to an array on
  * demand.
@@ -15,6 +16,8 @@ abstract sealed class OffHeapOrScatteredBytes permits PooledBuffer, ScatteredByt
      */
     abstract void addUsers(int count);
 
-/** Returns a range of the content as a {@linkplain PooledBuffer#lend loan}, with its checksums if they are known. */
-abstract Bytes share(int from, int length, int @Nullable [] sums);
+    /**
+     * Returns a range of the content as a {@linkplain PooledBuffer#lend loan}, with its checksums if they are known.
+     */
+    abstract Bytes share(int from, int length, int @Nullable [] sums);
 }

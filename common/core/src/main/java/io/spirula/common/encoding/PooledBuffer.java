@@ -1,8 +1,8 @@
 package io.spirula.common.encoding;
 
-import java.util.Arrays;
 import java.lang.ref.Cleaner;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -72,39 +72,50 @@ public final class PooledBuffer extends OffHeapOrScatteredBytes {
     }
 
     /**
- * Returns the same bytes for another daemon of this process, as if it had received them from a socket. They have a
- * reference count of their own, are read-only, and retain the lender's buffers until they are released or collected. So
- * no mistake or failure of one daemon frees memory that the other still uses. Small parts of large memory are copied.
- */
-public static Bytes lend(Bytes bytes) {
-  boolean isSmall = bytes.size() <= DataBufferPool.LARGEST_COPIED;
-  if (!isSmall || bytes.isOnHeap() && bytes.backingArray().length <= 2 * bytes.size() + PAGE) { return share(bytes); }
-  ByteBuffer copy = ByteBuffer.allocate(bytes.size());
-  ScatteredBytes.visit(bytes, (view, from, length) -> copy.put(view.limit(from + length).position(from)));
-  int[] sums = bytes.knownSums();
-  return sums == null ? Bytes.wrap(copy.array()) : Bytes.wrap(copy.array(), sums);
-}
+     * Returns the same bytes for another daemon of this process, as if it had received them from a socket. They have a
+     * reference count of their own, are read-only, and retain the lender's buffers until they are released or
+     * collected. So no mistake or failure of one daemon frees memory that the other still uses. Small parts of large
+     * memory are copied.
+     */
+    public static Bytes lend(Bytes bytes) {
+        boolean isSmall = bytes.size() <= DataBufferPool.LARGEST_COPIED;
+        if (!isSmall || bytes.isOnHeap() && bytes.backingArray().length <= 2 * bytes.size() + PAGE) {
+            return share(bytes);
+        }
+        ByteBuffer copy = ByteBuffer.allocate(bytes.size());
+        ScatteredBytes.visit(
+                bytes,
+                (view, from, length) -> copy.put(view.limit(from + length).position(from)));
+        int[] sums = bytes.knownSums();
+        return sums == null ? Bytes.wrap(copy.array()) : Bytes.wrap(copy.array(), sums);
+    }
 
-/** Lends bytes of any size without a copy. */
-static Bytes share(Bytes bytes) {
-  OffHeapOrScatteredBytes indirect = bytes.indirect();
-  return indirect == null ? bytes : indirect.share(bytes.backingOffset(), bytes.size(), bytes.knownSums());
-}
+    /** Lends bytes of any size without a copy. */
+    static Bytes share(Bytes bytes) {
+        OffHeapOrScatteredBytes indirect = bytes.indirect();
+        return indirect == null ? bytes : indirect.share(bytes.backingOffset(), bytes.size(), bytes.knownSums());
+    }
 
-@Override
-synchronized Bytes share(int from, int length, int @Nullable [] sums) {
-  ByteBuffer part = slice(from, length);
-  if (part == null) { return new Bytes(this, from, length, sums).onHeap(); }
-  users++;
-  PooledBuffer loan = new PooledBuffer(part.asReadOnlyBuffer(), () -> addUsers(-1));
-  int pages = length / PAGE;
-  if (sums != null) { loan.pageSums = sums; loan.summedPages = pages; }
-  else if (pageSums != null && from % PAGE == 0 && from / PAGE + pages <= summedPages) {
-    loan.pageSums = Arrays.copyOfRange(pageSums, from / PAGE, from / PAGE + pages); loan.summedPages = pages; }
-  return new Bytes(loan, 0, length, sums);
-}
+    @Override
+    synchronized Bytes share(int from, int length, int @Nullable [] sums) {
+        ByteBuffer part = slice(from, length);
+        if (part == null) {
+            return new Bytes(this, from, length, sums).onHeap();
+        }
+        users++;
+        PooledBuffer loan = new PooledBuffer(part.asReadOnlyBuffer(), () -> addUsers(-1));
+        int pages = length / PAGE;
+        if (sums != null) {
+            loan.pageSums = sums;
+            loan.summedPages = pages;
+        } else if (pageSums != null && from % PAGE == 0 && from / PAGE + pages <= summedPages) {
+            loan.pageSums = Arrays.copyOfRange(pageSums, from / PAGE, from / PAGE + pages);
+            loan.summedPages = pages;
+        }
+        return new Bytes(loan, 0, length, sums);
+    }
 
-/** Returns the buffers behind unwanted {@code bytes} to their pool, unless they are retained. */
+    /** Returns the buffers behind unwanted {@code bytes} to their pool, unless they are retained. */
     public static void discard(Bytes bytes) {
         retain(bytes);
         release(bytes);

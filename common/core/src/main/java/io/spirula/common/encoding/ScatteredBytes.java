@@ -166,14 +166,19 @@ public final class ScatteredBytes extends OffHeapOrScatteredBytes {
     }
 
     @Override
-Bytes share(int from, int length, int @Nullable [] sums) {
-  if (joined != null) { return new Bytes(this, from, length, sums).onHeap(); }
-  if (!parts.isEmpty()) { return join(parts.stream().map(PooledBuffer::share).toList()); }
-  List<Bytes> loans = sources.stream().map(PooledBuffer::share).toList();
-  return new Bytes(new ScatteredBytes(size, loans, pieces, List.of()), from, length, sums);
-}
+    Bytes share(int from, int length, int @Nullable [] sums) {
+        if (joined != null) {
+            return new Bytes(this, from, length, sums).onHeap();
+        }
+        if (!parts.isEmpty()) {
+            return join(parts.stream().map(PooledBuffer::share).toList());
+        }
+        List<Bytes> loans = sources.stream().map(PooledBuffer::share).toList();
+        return new Bytes(new ScatteredBytes(size, loans, pieces, List.of()), from, length, sums);
+    }
 
-@Override void addUsers(int count) {
+    @Override
+    void addUsers(int count) {
         for (Bytes source : sources) {
             OffHeapOrScatteredBytes indirect = source.indirect();
             if (indirect != null) {

@@ -32,9 +32,11 @@ final class FrameReader {
         PREAMBLE,
         ADMISSION,
         FIRST,
-        REST, EPILOGUE,
-/** The segments after the first come from a link within this process. */
-HANDOVER }
+        REST,
+        EPILOGUE,
+        /** The segments after the first come from a link within this process. */
+        HANDOVER
+    }
 
     private final byte[] head = new byte[FrameWriter.PREAMBLE_BYTES + FrameWriter.INLINE_BYTES + FrameCipher.TAG_BYTES];
     private final byte[] open = new byte[FrameWriter.PREAMBLE_BYTES + FrameWriter.INLINE_BYTES];
@@ -48,7 +50,7 @@ HANDOVER }
     private int maxFront;
     private int maxData;
     private boolean messagesAllowed;
-private boolean isLocal;
+    private boolean isLocal;
 
     private Stage stage = Stage.PREAMBLE;
     private byte[] target = head;
@@ -79,9 +81,11 @@ private boolean isLocal;
     }
 
     /** Expects frames as after {@link FrameWriter#handOverSegments}. */
-void takeOverSegments() { isLocal = true; }
+    void takeOverSegments() {
+        isLocal = true;
+    }
 
-void allowMessages(int maxFrontBytes, int maxDataBytes) {
+    void allowMessages(int maxFrontBytes, int maxDataBytes) {
         maxFront = maxFrontBytes;
         maxData = maxDataBytes;
         messagesAllowed = true;
@@ -144,14 +148,16 @@ void allowMessages(int maxFrontBytes, int maxDataBytes) {
             if (stage == Stage.ADMISSION && !admission.test(neededBytes())) {
                 return false;
             }
-            if (stage == Stage.HANDOVER && !takeSegments(source)) { return false; }
-boolean complete = switch (stage) {
+            if (stage == Stage.HANDOVER && !takeSegments(source)) {
+                return false;
+            }
+            boolean complete = switch (stage) {
                 case PREAMBLE -> preamble();
                 case ADMISSION -> cipher == null ? afterPlainPreamble() : afterSealedPreamble();
                 case FIRST -> first();
                 case REST -> rest();
                 case EPILOGUE -> epilogue();
-case HANDOVER -> true;
+                case HANDOVER -> true;
             };
             if (complete) {
                 begin();
@@ -264,7 +270,11 @@ case HANDOVER -> true;
     }
 
     /** Prepares to read the next non-empty segment of a frame in crc mode, or its epilogue. */
-    private boolean nextPlain() { if (isLocal) { stage = Stage.HANDOVER; return false; }
+    private boolean nextPlain() {
+        if (isLocal) {
+            stage = Stage.HANDOVER;
+            return false;
+        }
         while (segmentIndex < segmentCount && lengths[segmentIndex] == 0) {
             segments[segmentIndex++] = Bytes.EMPTY;
         }
@@ -317,19 +327,26 @@ case HANDOVER -> true;
     }
 
     /** Takes the sender's own segments from a local link. Returns false if one has not arrived. */
-private boolean takeSegments(Transport.ByteSource source) {
-  for (; segmentIndex < segmentCount; segmentIndex++) {
-    Bytes segment = lengths[segmentIndex] == 0 ? Bytes.EMPTY : source.take();
-    if (segment == null) { return false; }
-    if (segment.size() != lengths[segmentIndex]) { throw new MalformedInput("a segment whose length differs from the preamble's"); }
-    boolean mayBePooled = segmentIndex == DATA_SEGMENT && buffers != DataBufferPool.NONE;
-    segments[segmentIndex] = mayBePooled || segment.isOnHeap() ? segment : Bytes.wrap(segment.toReadOnlyArray());
-    if (!mayBePooled) { PooledBuffer.discard(segment); }
-  }
-  return true;
-}
+    private boolean takeSegments(Transport.ByteSource source) {
+        for (; segmentIndex < segmentCount; segmentIndex++) {
+            Bytes segment = lengths[segmentIndex] == 0 ? Bytes.EMPTY : source.take();
+            if (segment == null) {
+                return false;
+            }
+            if (segment.size() != lengths[segmentIndex]) {
+                throw new MalformedInput("a segment whose length differs from the preamble's");
+            }
+            boolean mayBePooled = segmentIndex == DATA_SEGMENT && buffers != DataBufferPool.NONE;
+            segments[segmentIndex] =
+                    mayBePooled || segment.isOnHeap() ? segment : Bytes.wrap(segment.toReadOnlyArray());
+            if (!mayBePooled) {
+                PooledBuffer.discard(segment);
+            }
+        }
+        return true;
+    }
 
-private boolean epilogue() {
+    private boolean epilogue() {
         for (int i = 1; i < segmentCount; i++) {
             Bytes segment = segments[i];
             if (segment.crc32c(-1) != (int) U32.get(tail, 1 + (i - 1) * FrameWriter.CRC_BYTES)) {

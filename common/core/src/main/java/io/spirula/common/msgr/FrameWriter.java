@@ -38,7 +38,7 @@ final class FrameWriter {
     private byte[] plain = new byte[0];
     private byte[] sealed = new byte[256];
     private @Nullable FrameCipher cipher;
-private boolean isLocal;
+    private boolean isLocal;
 
     FrameWriter(Transport.ByteSink link) {
         this.link = link;
@@ -49,9 +49,11 @@ private boolean isLocal;
     }
 
     /** Leaves out the epilogues of messages with their checksums, because the link is within this process. */
-void handOverSegments() { isLocal = true; }
+    void handOverSegments() {
+        isLocal = true;
+    }
 
-/** Writes a frame of one segment. */
+    /** Writes a frame of one segment. */
     void control(int tag, Bytes body) {
         lengths[0] = body.size();
         preamble(tag, 1);
@@ -98,8 +100,13 @@ void handOverSegments() { isLocal = true; }
         if (segments == 1) {
             return;
         }
-        if (isLocal) { link.write(front); link.write(middle); link.write(data); return; }
-tail[0] = LATE_STATUS_COMPLETE;
+        if (isLocal) {
+            link.write(front);
+            link.write(middle);
+            link.write(data);
+            return;
+        }
+        tail[0] = LATE_STATUS_COMPLETE;
         U32.set(tail, 1, segment(front, segments > 1));
         U32.set(tail, 5, segment(middle, segments > 2));
         U32.set(tail, 9, segment(data, segments > 3));

@@ -572,7 +572,10 @@ final class ProtocolV2 implements Transport.LinkHandler {
         transcript.stop();
         FrameWriter signedWriter = new FrameWriter(link());
         writer = signedWriter;
-        if (link().isLocal()) { signedWriter.handOverSegments(); reader.takeOverSegments(); } else if (mode == ConnectionMode.SECURE) {
+        if (link().isLocal()) {
+            signedWriter.handOverSegments();
+            reader.takeOverSegments();
+        } else if (mode == ConnectionMode.SECURE) {
             signedWriter.encryptWith(FrameCipher.sending(outcome.connectionSecret(), connecting));
             reader.decryptWith(FrameCipher.receiving(outcome.connectionSecret(), connecting));
         }

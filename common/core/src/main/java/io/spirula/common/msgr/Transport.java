@@ -1,10 +1,10 @@
 package io.spirula.common.msgr;
 
-import org.jspecify.annotations.Nullable;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.EntityAddr;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers bytes between endpoints: by sockets in production, and by queues in tests and in the simulator. All calls
@@ -58,12 +58,14 @@ public interface Transport {
         void setReading(boolean on);
 
         /**
- * Returns whether the other end is in this process. It then {@linkplain ByteSource#take takes} the very bytes that are
- * written, which nobody can read or damage on the way.
- */
-default boolean isLocal() { return false; }
+         * Returns whether the other end is in this process. It then {@linkplain ByteSource#take takes} the very bytes
+         * that are written, which nobody can read or damage on the way.
+         */
+        default boolean isLocal() {
+            return false;
+        }
 
-/** Returns the local address of the link. Its port is meaningless. */
+        /** Returns the local address of the link. Its port is meaningless. */
         EntityAddr localAddress();
 
         EntityAddr remoteAddress();
@@ -108,11 +110,13 @@ default boolean isLocal() { return false; }
 
         void read(byte[] target, int at, int count);
 
-/**
- * Removes the bytes of the sender's next write from a {@linkplain ByteStreamConnection#isLocal local} link, without a copy.
- * Returns null if they have not arrived.
- */
-default @Nullable Bytes take() { return null; }
+        /**
+         * Removes the bytes of the sender's next write from a {@linkplain ByteStreamConnection#isLocal local} link,
+         * without a copy. Returns null if they have not arrived.
+         */
+        default @Nullable Bytes take() {
+            return null;
+        }
 
         /**
          * Moves received bytes to {@code target} until it is full or none are left. If it is not full yet, the source

@@ -1,9 +1,5 @@
 package io.spirula.common.daemon;
 
-import io.spirula.common.msgr.MessageRegistry;
-import io.spirula.common.msgr.netty.NettyMessenger;
-import io.spirula.common.msgr.MessengerFactory;
-import java.util.random.RandomGenerator;
 import static io.spirula.common.config.OsdConf.OSD_OP_THREAD_SUICIDE_TIMEOUT;
 
 import io.spirula.common.config.Config;
@@ -11,6 +7,9 @@ import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.HostName;
 import io.spirula.common.config.Setting;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.MessengerFactory;
+import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,10 +99,12 @@ public abstract class DaemonOwner {
     }
 
     /** Returns the factory of the daemon's messengers on one of its reactors. */
-public MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, MessageRegistry messages) { return NettyMessenger.factory(reactor, random, messages); }
+    public MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, MessageRegistry messages) {
+        return NettyMessenger.factory(reactor, random, messages);
+    }
 
-/**
- * Begins to record the daemon's crashes. The caller must start the posting of the reports.
+    /**
+     * Begins to record the daemon's crashes. The caller must start the posting of the reports.
      *
      * @param data the option for the daemon's directory, or null if it has none
      */

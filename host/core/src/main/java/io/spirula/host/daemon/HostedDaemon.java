@@ -1,17 +1,17 @@
 package io.spirula.host.daemon;
 
-import io.spirula.common.msgr.local.LocalNetwork;
-import java.util.random.RandomGenerator;
-import io.spirula.common.msgr.MessengerFactory;
-import io.spirula.common.msgr.MessageRegistry;
-import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.daemon.DaemonOwner;
+import io.spirula.common.msgr.MessageRegistry;
+import io.spirula.common.msgr.MessengerFactory;
+import io.spirula.common.msgr.local.LocalNetwork;
+import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,10 +20,12 @@ import org.slf4j.LoggerFactory;
 public final class HostedDaemon extends DaemonOwner {
     private static final Logger LOG = LoggerFactory.getLogger(HostedDaemon.class);
 
-    /** The links between all hosted daemons. Their addresses are unique in the process, even if their clusters differ. */
-private static final LocalNetwork NETWORK = new LocalNetwork();
+    /**
+     * The links between all hosted daemons. Their addresses are unique in the process, even if their clusters differ.
+     */
+    private static final LocalNetwork NETWORK = new LocalNetwork();
 
-private final String host;
+    private final String host;
     private final List<NettyReactor> reactors = new CopyOnWriteArrayList<>();
     private volatile Duration longestDelay = Duration.ZERO;
     private volatile boolean hasJoined;
@@ -76,9 +78,12 @@ private final String host;
     }
 
     @Override
-public MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, MessageRegistry messages) { return NettyMessenger.factory(reactor, random, messages, NETWORK); }
+    public MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, MessageRegistry messages) {
+        return NettyMessenger.factory(reactor, random, messages, NETWORK);
+    }
 
-@Override public void die(Throwable broken) {
+    @Override
+    public void die(Throwable broken) {
         RuntimeException why = broken instanceof RuntimeException e ? e : new IllegalStateException(broken);
         failed(why);
         reactors.forEach(reactor -> reactor.abort(why));

@@ -69,6 +69,9 @@ public final class Supervisor {
             Duration delay = Duration.ZERO;
             while (!stopRequest.await(delay.toSeconds(), TimeUnit.SECONDS)) {
                 delay = runOnce();
+                if (delay.isPositive() && failuresAfterJoining > 0) {
+                    System.gc(); // Returns the pooled buffers of the failed daemon, which the others need.
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -96,6 +99,7 @@ public final class Supervisor {
             failures.incrementAndGet();
             return USUAL_DELAY_MAX;
         }
+
         long seconds = doubled(failures.getAndIncrement(), USUAL_DELAY_MAX);
         if (daemon.hasJoined()) { // Only then does a failure disturb the cluster.
             seconds = Math.max(seconds, doubled(failuresAfterJoining++, daemon.longestDelay()));

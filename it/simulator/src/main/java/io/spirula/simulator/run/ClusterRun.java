@@ -98,6 +98,9 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         plan = new RunPlan(seed, settings);
         int places = plan.hosts == 0 ? plan.osds : plan.hosts;
         cluster = new SimCluster(simulation, plan.monitors, plan.osds, places, options(plan), plan.realStores);
+        if (plan.localLinks) {
+            cluster.network().useLocalLinks();
+        }
         operator = cluster.clientWithoutTimeouts(new SimHost(simulation, "client.operator"))
                 .operationTimeout(UnfoundObjectResolver.PATIENCE)
                 .connectAsync();

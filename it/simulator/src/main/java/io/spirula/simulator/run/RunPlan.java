@@ -122,6 +122,8 @@ final class RunPlan {
     final Duration messageDelay;
 
     final TcpSettings tcp;
+    /** Whether most links hand their buffers over. */
+    final boolean localLinks;
     /** Whether the OSDs require the secure mode. Connections to monitors always use it. */
     final boolean secure;
     /** The value of {@code osd_client_message_cap}; 0 for the default, which no run reaches. */
@@ -187,6 +189,7 @@ final class RunPlan {
         tcp = TcpSettings.random(network);
         secure = network.nextInt(5) == 0;
         messageCap = network.nextInt(4) == 0 ? network.nextInt(2, 9) : 0;
+        localLinks = network.nextInt(realStores ? 2 : 4) == 0;
     }
 
     private static ActingSetThresholds actingCosts(RandomGenerator random) {

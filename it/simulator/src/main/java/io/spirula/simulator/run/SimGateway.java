@@ -1,11 +1,13 @@
 package io.spirula.simulator.run;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Response;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.ReactorLink;
+import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.EncryptionSettings;
@@ -104,11 +106,15 @@ final class SimGateway extends SimClient implements FaultContext.CrashableClient
     }
 
     private CompletableFuture<ServingReactor> openReactor(int count) {
-        RadosEnvironment environment = cluster.network().environment(host);
+        DataBufferPool buffers = cluster.network().buffers();
+        RadosEnvironment environment = ClientBootstrap.environment(
+                host,
+                cluster.simulation().newRandom(),
+                cluster.network().messengers(host).adjusted(options -> options.withLentData(buffers)));
         return cluster.client(host)
                 .environment(environment)
                 .connectAsync()
-                .thenCompose(rados -> RadosStore.open(rados, environment, settings.withReactors(count))
+                .thenCompose(rados -> RadosStore.open(rados, environment, settings.withReactors(count), buffers)
                         .thenCompose(store -> openLayer(store, environment.random()))
                         .thenApply(gateway -> new ServingReactor(
                                 gateway,

@@ -1,25 +1,26 @@
 package io.spirula.common.msgr.local;
 
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.msgr.Transport;
+import io.spirula.common.types.EntityAddr;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import io.spirula.common.encoding.Bytes;
-import java.util.ArrayDeque;
-import io.spirula.common.env.Reactor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.List;
-import java.util.ArrayList;
-import io.spirula.common.encoding.PooledBuffer;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import io.spirula.common.types.EntityAddr;
-import io.spirula.common.msgr.Transport;
+
 /**
  * One end of a link within a process. A flush passes the written pieces to the other end's reactor in one task. Neither
  * end ever waits for the other, and they share no lock, so a daemon that hangs cannot block its peers.
  */
 final class LocalLink implements Transport.ByteStreamConnection, Transport.ByteSource {
     /** The unread bytes from which the link is not writable. Linux lets a socket's send buffer grow to as much. */
-    static final int WINDOW_BYTES = 4 << 20;
+    private static final int WINDOW_BYTES = 4 << 20;
 
     private static final int SHRUNK_WINDOW_BYTES = 64 << 10;
 
@@ -33,6 +34,7 @@ final class LocalLink implements Transport.ByteStreamConnection, Transport.ByteS
     private List<Bytes> unflushed = new ArrayList<>();
     /** The bytes that this end has written, and the other has not read. */
     private final AtomicLong unreadBytes = new AtomicLong();
+
     private volatile int windowBytes = WINDOW_BYTES;
 
     private final ArrayDeque<Bytes> arrived = new ArrayDeque<>();
@@ -40,6 +42,7 @@ final class LocalLink implements Transport.ByteStreamConnection, Transport.ByteS
     private int position;
     /** The read bytes that still count for the other end's window. */
     private long consumedBytes;
+
     private boolean isReading = true;
 
     LocalLink(Reactor reactor, EntityAddr address, Consumer<LocalLink> onClose) {
@@ -153,8 +156,10 @@ final class LocalLink implements Transport.ByteStreamConnection, Transport.ByteS
 
     @Override
     public void read(byte[] target, int at, int count) {
-        if (count == 0) { return; }
-Bytes piece = arrived.element();
+        if (count == 0) {
+            return;
+        }
+        Bytes piece = arrived.element();
         System.arraycopy(piece.backingArray(), piece.backingOffset() + position, target, at, count);
         position += count;
         consumedBytes += count;

@@ -1,12 +1,13 @@
 package io.spirula.common.msgr.local;
 
 import io.spirula.common.env.Reactor;
+import io.spirula.common.msgr.Transport;
+import io.spirula.common.types.EntityAddr;
 import java.util.Map;
 import java.util.Set;
-import io.spirula.common.types.EntityAddr;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletionStage;
-import io.spirula.common.msgr.Transport;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * The listening messengers of one process. They still have their sockets, which own the addresses and serve other
  * processes. Any thread may use the network.

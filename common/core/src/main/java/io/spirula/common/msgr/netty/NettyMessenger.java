@@ -1,7 +1,5 @@
 package io.spirula.common.msgr.netty;
 
-import io.spirula.common.msgr.local.LocalNetwork;
-import io.spirula.common.msgr.Transport;
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthServer;
 import io.spirula.common.msgr.AsyncMessenger;
@@ -12,6 +10,8 @@ import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.TrafficCounters;
+import io.spirula.common.msgr.Transport;
+import io.spirula.common.msgr.local.LocalNetwork;
 import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -55,14 +55,16 @@ public final class NettyMessenger implements Messenger {
     }
 
     /** Returns a factory of messengers that reach those in {@code local} without sockets. */
-public static MessengerFactory factory(NettyReactor reactor, RandomGenerator random, MessageRegistry messages, LocalNetwork local) {
- return (self, options, client, server) -> {
-   Transport transport = local.join(reactor, reactor.ended(), new NettyTransport(reactor, options));
-   return new AsyncMessenger(reactor, transport, self, options, client, server, random, messages::decodeFrom);
- };
-}
+    public static MessengerFactory factory(
+            NettyReactor reactor, RandomGenerator random, MessageRegistry messages, LocalNetwork local) {
+        return (self, options, client, server) -> {
+            Transport transport = local.join(reactor, reactor.ended(), new NettyTransport(reactor, options));
+            return new AsyncMessenger(reactor, transport, self, options, client, server, random, messages::decodeFrom);
+        };
+    }
 
-@Override public void setDispatcher(Dispatcher dispatcher) {
+    @Override
+    public void setDispatcher(Dispatcher dispatcher) {
         messenger.setDispatcher(dispatcher);
     }
 

@@ -1,23 +1,22 @@
 package io.spirula.common.msgr.netty;
 
-import java.util.concurrent.CompletionStage;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.Version;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,9 +50,11 @@ public final class NettyReactor implements Reactor, AutoCloseable {
         }
     };
 
-    /** The time after which tasks yield to sockets and timers. With Netty's second, messages from daemons of the same process would starve them. */
-private static final long TASK_QUANTUM_MS = 1;
-
+    /**
+     * The time after which tasks yield to sockets and timers. With Netty's second, messages from daemons of the same
+     * process would starve them.
+     */
+    private static final long TASK_QUANTUM_MS = 1;
 
     private final EventLoop loop;
     private final boolean epoll;
@@ -61,15 +62,22 @@ private static final long TASK_QUANTUM_MS = 1;
     private final AtomicLong finishedTasks = new AtomicLong();
     private final CompletableFuture<Void> aborted = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-private volatile @Nullable Thread thread;
+    private volatile @Nullable Thread thread;
 
     private NettyReactor(String name, boolean epoll, Consumer<Throwable> onFailure) {
         this.epoll = epoll;
         this.onFailure = onFailure;
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         ThreadFactory named = new DefaultThreadFactory(name, true);
-        ThreadFactory remembered = task -> thread = named.newThread(() -> { try { task.run(); } finally { ended.complete(null); } });
-        loop = new SingleThreadIoEventLoop(null, remembered, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASK_QUANTUM_MS);
+        ThreadFactory remembered = task -> thread = named.newThread(() -> {
+            try {
+                task.run();
+            } finally {
+                ended.complete(null);
+            }
+        });
+        loop = new SingleThreadIoEventLoop(
+                null, remembered, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASK_QUANTUM_MS);
     }
 
     /** Starts a reactor on a thread with the given name. Exceptions of its tasks are logged. */
@@ -184,7 +192,8 @@ private volatile @Nullable Thread thread;
      * sockets are closed. Any thread may call this.
      */
     public void abort(RuntimeException why) {
-        aborted.completeExceptionally(why); ended.complete(null);
+        aborted.completeExceptionally(why);
+        ended.complete(null);
         close();
     }
 
@@ -194,9 +203,11 @@ private volatile @Nullable Thread thread;
     }
 
     /** Returns a stage that completes when the reactor is aborted or its thread ends. */
-CompletionStage<Void> ended() { return ended; }
+    CompletionStage<Void> ended() {
+        return ended;
+    }
 
-boolean isAborted() {
+    boolean isAborted() {
         return aborted.isDone();
     }
 
