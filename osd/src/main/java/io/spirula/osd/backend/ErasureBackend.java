@@ -333,7 +333,7 @@ public final class ErasureBackend implements PgBackend {
         WriteRecord record = new WriteRecord(write.with(
                 ofShard(write.changes(), data.object, data.shards, pg.self().shard())));
         List<ObjectChange> changes = record.changes();
-        changes.replaceAll(ShardBufferAllocator::forStore);
+
         // A lost object is deleted without preparation, even if its onode is damaged. That cannot be undone.
         boolean canUndo = prepared instanceof EncodedWrite
                 || store.unchangeable(collection, PreWriteObjectState.touching(changes)) == null;

@@ -3,7 +3,6 @@ package io.spirula.osd.backend;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.PooledBuffer;
-import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.osd.store.ObjectChange;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,17 +21,6 @@ final class ShardBufferAllocator {
     static Bytes allocate(int length) {
         Bytes lent = DataBufferPool.SHARED.acquire(length);
         return lent != null ? lent : Bytes.zeros(length);
-    }
-
-    /**
-     * Gathers the scattered pieces of a write's data into one pooled buffer, so that the store need not join them in
-     * the heap. Returns other kinds of changes as they are.
-     */
-    static ObjectChange forStore(ObjectChange change) {
-        return change instanceof ObjectChange.Write write
-                ? new ObjectChange.Write(
-                        write.object(), write.offset(), ScatteredBytes.gather(write.data(), DataBufferPool.SHARED))
-                : change;
     }
 
     static void eachData(List<List<ObjectChange>> shards, Consumer<Bytes> action) {

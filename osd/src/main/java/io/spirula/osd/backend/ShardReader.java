@@ -2,6 +2,7 @@ package io.spirula.osd.backend;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.pg.OsdEcSubOpRead;
 import io.spirula.common.message.pg.OsdEcSubOpRead.ExpectedShardState;
@@ -21,9 +22,11 @@ import io.spirula.osd.pgcore.PgTasks;
 import io.spirula.osd.queue.HedgedReadPolicy;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -88,6 +91,8 @@ public final class ShardReader {
 
     /** The size of the blocks that a store's checksums cover. */
     private static final int BLOCK_BYTES = 4096;
+
+    private static final int DECODE_STEP_BYTES = 64 << 10;
 
     private final PgMembership pg;
     private final PgStorage storage;
@@ -653,39 +658,47 @@ public final class ShardReader {
             }
             Map<Integer, Bytes> result = new TreeMap<>();
             for (int shard : read.wanted) {
-                Bytes data = Objects.requireNonNullElse(arrived.remove(shard), Bytes.EMPTY);
+
                 int there = Math.clamp(layout.shardSize(shard, read.target.info.size()) - read.offset, 0, read.length);
-                result.put(shard, there == 0 ? Bytes.EMPTY : data.slice((int) (read.offset - from), there));
+                result.put(
+                        shard,
+                        there == 0
+                                ? Bytes.EMPTY
+                                : Objects.requireNonNull(arrived.remove(shard))
+                                        .slice((int) (read.offset - from), there));
             }
             end();
             read.done.read(result);
         }
 
+        /** Restores the wanted shards that are not among the sources, in steps that stay in the processor's cache. */
         private void decode(Set<Integer> sources) {
+            int step = (int) Math.min(count, layout.stride(DECODE_STEP_BYTES));
             byte[][] chunks = new byte[layout.shards()][];
-            for (int shard : sources) {
-                Bytes data = arrived.getOrDefault(shard, Bytes.EMPTY);
-                if (data.size() == count) {
-                    chunks[shard] = data.toReadOnlyArray();
-                } else {
-                    chunks[shard] = new byte[count];
-                    data.copyTo(chunks[shard], 0);
-                }
-            }
+            Map<Integer, Bytes> restored = new TreeMap<>();
+            sources.forEach(shard -> chunks[shard] = new byte[step]);
             for (int shard : read.wanted) {
                 if (chunks[shard] == null) {
-                    chunks[shard] = new byte[count];
+                    chunks[shard] = new byte[step];
+                    restored.put(shard, read.done.isSent() ? ShardBufferAllocator.allocate(count) : Bytes.zeros(count));
                 }
             }
-            layout.decode(chunks, read.wanted, sources, count);
-            for (int shard : read.wanted) {
-                if (!sources.contains(shard)) {
-                    Bytes unused = arrived.put(shard, Bytes.wrap(chunks[shard]));
-                    if (unused != null) {
-                        PooledBuffer.discard(unused);
-                    }
+            for (int at = 0; at < count; at += step) {
+                int length = Math.min(step, count - at);
+                for (int shard : sources) {
+                    Bytes data = arrived.getOrDefault(shard, Bytes.EMPTY);
+                    int there = Math.clamp(data.size() - at, 0, length);
+                    ScatteredBytes.gather(data.slice(Math.min(at, data.size()), there), ByteBuffer.wrap(chunks[shard]));
+                    Arrays.fill(chunks[shard], there, length, (byte) 0);
+                }
+                layout.decode(chunks, read.wanted, sources, length);
+                for (Map.Entry<Integer, Bytes> shard : restored.entrySet()) {
+                    PooledBuffer.view(shard.getValue()).put(at, chunks[shard.getKey()], 0, length);
+                    PooledBuffer.filled(shard.getValue(), at + length);
                 }
             }
+            restored.keySet().forEach(shard -> PooledBuffer.discard(arrived.getOrDefault(shard, Bytes.EMPTY)));
+            arrived.putAll(restored);
         }
     }
 

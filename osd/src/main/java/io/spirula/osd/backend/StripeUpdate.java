@@ -166,13 +166,26 @@ final class StripeUpdate {
         return found;
     }
 
-    /** Returns the changed stripes in their order. */
-    private TreeSet<Long> stripes() {
+    /** Returns the runs of consecutive changed stripes: the number of each run's first stripe, and that of its last. */
+    private TreeMap<Long, Long> stripes() {
+        TreeMap<Long, Long> runs = new TreeMap<>();
+        for (long edge : edges()) {
+            Map.Entry<Long, Long> last = runs.lastEntry();
+            long start = edge * layout.width();
+            boolean continues = last != null
+                    && (last.getValue() == edge - 1
+                            || !patched(start - 1, start).isEmpty());
+            runs.put(continues ? runs.lastKey() : edge, edge);
+        }
+        return runs;
+    }
+
+    /** Returns the stripes in which a change begins or ends. Only these can keep old data. */
+    private TreeSet<Long> edges() {
         TreeSet<Long> all = new TreeSet<>();
         patches.forEach((start, patch) -> {
-            for (long s = start / layout.width(); s * layout.width() < start + patch.length; s++) {
-                all.add(s);
-            }
+            all.add(start / layout.width());
+            all.add((start + patch.length - 1) / layout.width());
         });
         if (kept < oldSize && kept % layout.width() != 0) {
             all.add(kept / layout.width());
@@ -200,7 +213,10 @@ final class StripeUpdate {
         if (update.patches.size() < 2) {
             return 0;
         }
-        long padding = (update.stripes().size() - 3) * layout.width();
+        long stripes = update.stripes().entrySet().stream()
+                .mapToLong(run -> run.getValue() - run.getKey() + 1)
+                .sum();
+        long padding = (stripes - 3) * layout.width();
         for (NewRangeContent patch : update.patches.values()) {
             padding -= patch.length;
         }
@@ -210,7 +226,7 @@ final class StripeUpdate {
     /** Returns the ranges of old data that {@link #encode} needs. Must be called once, after the last change. */
     List<Extent> needed() {
         List<Extent> all = new ArrayList<>(2);
-        for (long stripe : stripes()) {
+        for (long stripe : edges()) {
             if (hasRemains(stripe)) {
                 long start = stripe * layout.width();
                 StripeReadModifyWrite one = new StripeReadModifyWrite(
@@ -234,22 +250,17 @@ final class StripeUpdate {
     List<List<ObjectChange>> encode(Map<Extent, Bytes> old) {
         ShardChanges[] shards = new ShardChanges[layout.shards()];
         Arrays.setAll(shards, ShardChanges::new);
-        List<Long> run = new ArrayList<>();
         int next = 0;
-        for (long stripe : stripes()) {
-            boolean isNext = !run.isEmpty() && run.getLast() == stripe - 1;
-            boolean isPartial = next < partial.size() && partial.get(next).number() == stripe;
-            if (isPartial || !isNext) {
-                encodeNew(run, shards);
-                run.clear();
+        for (Map.Entry<Long, Long> run : stripes().entrySet()) {
+            long first = run.getKey();
+            while (next < partial.size() && partial.get(next).number() <= run.getValue()) {
+                StripeReadModifyWrite stripe = partial.get(next++);
+                encodeNew(first, stripe.number() - 1, shards);
+                encodePartial(stripe, old, shards);
+                first = stripe.number() + 1;
             }
-            if (isPartial) {
-                encodePartial(partial.get(next++), old, shards);
-            } else {
-                run.add(stripe);
-            }
+            encodeNew(first, run.getValue(), shards);
         }
-        encodeNew(run, shards);
         List<List<ObjectChange>> all = new ArrayList<>();
         for (ShardChanges shard : shards) {
             all.add(shard.end());
@@ -338,17 +349,16 @@ final class StripeUpdate {
         for (int i = 0; i < block.length; i++) {
             if (!layout.isData(i)) {
                 PooledBuffer.view(coding[i]).put(at, block[i], 0, count);
+                PooledBuffer.filled(coding[i], at + count);
             }
         }
     }
 
     /** Encodes consecutive stripes that have new data only. */
-    private void encodeNew(List<Long> stripes, ShardChanges[] shards) {
-        if (stripes.isEmpty()) {
+    private void encodeNew(long first, long last, ShardChanges[] shards) {
+        if (first > last) {
             return;
         }
-        long first = stripes.getFirst();
-        long last = stripes.getLast();
         int length = columns(first, last);
         boolean isZero = patched(first * layout.width(), (last + 1) * layout.width()).stream()
                 .noneMatch(range -> isData(range.offset(), range.length()));

@@ -156,7 +156,7 @@ public final class Bytes implements Comparable<Bytes> {
         if (length == size || length == 0) {
             return length == 0 ? EMPTY : this;
         }
-        Bytes slice = indirect instanceof PooledBuffer
+        Bytes slice = indirect != null
                 ? new Bytes(indirect, offset + from, length, null)
                 : new Bytes(array(), offset + from, length);
         int[] known = sums;
@@ -184,7 +184,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns the same bytes in an array of exactly their size. */
     public Bytes compact() {
-        return size == array().length ? this : wrap(toArray());
+        return size == array().length ? onHeap() : wrap(toArray());
     }
 
     public byte[] toArray() {
@@ -234,14 +234,13 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns Ceph's CRC32C with a seed, see {@link Crc32c}. Repeated calls do not read the bytes again. */
     public int crc32c(int seed) {
-        if (sums == null && indirect instanceof ScatteredBytes scattered && scattered.isConcatenation()) {
-            int crc = seed;
-            for (Bytes part : scattered.parts) {
-                crc = part.crc32c(crc);
-            }
-            return crc;
+        ScatteredBytes list = sums == null ? ScatteredBytes.listOf(this) : null;
+        if (list != null) {
+            return list.crc32c(seed, offset, size);
         }
-        return size <= SHORT && sums == null ? Crc32c.of(seed, array(), offset, size) : Crc32c.join(seed, sums(), size);
+        return size <= SHORT && sums == null && array != null
+                ? Crc32c.of(seed, array, offset, size)
+                : Crc32c.join(seed, sums(), size);
     }
 
     /**

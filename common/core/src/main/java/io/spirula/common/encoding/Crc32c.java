@@ -40,11 +40,9 @@ public final class Crc32c {
     /** Returns the CRC after {@code length} additional zero bytes. */
     public static int zeros(int state, long length) {
         int s = state;
-        for (int k = 0; length != 0 && s != 0; k++, length >>>= 1) {
-            if ((length & 1) != 0) {
-                int[] t = SHIFTS[k];
-                s = t[s & 255] ^ t[256 + (s >>> 8 & 255)] ^ t[512 + (s >>> 16 & 255)] ^ t[768 + (s >>> 24)];
-            }
+        for (long bits = length; bits != 0 && s != 0; bits &= bits - 1) {
+            int[] t = SHIFTS[Long.numberOfTrailingZeros(bits)];
+            s = t[s & 255] ^ t[256 + (s >>> 8 & 255)] ^ t[512 + (s >>> 16 & 255)] ^ t[768 + (s >>> 24)];
         }
         return s;
     }

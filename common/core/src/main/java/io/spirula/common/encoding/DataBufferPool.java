@@ -1,8 +1,12 @@
 package io.spirula.common.encoding;
 
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataBufferPool {
     /** An empty pool, for messengers that receive all data into the heap. */
-    public static final DataBufferPool NONE = new DataBufferPool(List.of());
+    public static final DataBufferPool NONE = of(0);
 
     /** The pool of all daemons in this process. Sharing affects only their speed, because nobody waits for a buffer. */
-    public static final DataBufferPool SHARED = of(Runtime.getRuntime().maxMemory() / 12);
+    public static final DataBufferPool SHARED =
+            of(Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 10));
 
     /**
      * The size in bytes up to which data is copied instead of pooled, because a copy is cheaper than a separate system
@@ -24,31 +29,54 @@ public final class DataBufferPool {
 
     private static final int ALIGNMENT = 4096;
 
-    /** The size in bytes of one allocation. It is large enough for huge pages, which make direct I/O cheaper. */
-    private static final int SLAB_BYTES = 8 << 20;
+    /** The size in bytes of which a buffer takes a multiple. */
+    private static final int UNIT_BYTES = 64 << 10;
 
-    private final List<SizeClass> sizes;
+    /** The size in bytes of one allocation. Two objects of 4 MiB fit, each with attributes. */
+    private static final int SLAB_BYTES = (8 << 20) + 2 * UNIT_BYTES;
 
-    private DataBufferPool(List<SizeClass> sizes) {
-        this.sizes = sizes;
+    /** The slabs, which all sizes share. The first fit is taken, so that the last ones become unused. */
+    private final List<Slab> slabs;
+
+    private IntFunction<Optional<ByteBuffer>> allocator = bytes -> Optional.empty();
+
+    private DataBufferPool(long limitBytes) {
+        slabs = Stream.generate(Slab::new)
+                .limit(Math.ceilDiv(limitBytes, SLAB_BYTES))
+                .toList();
     }
 
     /**
-     * Returns a new pool for data of up to 4 MiB.
+     * Returns a new pool for data of up to 8 MiB.
      *
-     * @param limitBytes the memory of all buffers; each of the four sizes gets at least 8 MiB
+     * @param limitBytes the memory of all buffers, which is rounded up to slabs of about 8 MiB
      */
     public static DataBufferPool of(long limitBytes) {
-        return new DataBufferPool(List.of(
-                new SizeClass(64 << 10, limitBytes / 16),
-                new SizeClass(256 << 10, limitBytes / 8),
-                new SizeClass(1 << 20, limitBytes * 5 / 16),
-                new SizeClass(4 << 20, limitBytes / 2)));
+        return new DataBufferPool(limitBytes);
     }
 
-    /** Leaves the memory of each size that has been unused since the last call to the garbage collector. */
-    public void trim() {
-        sizes.forEach(SizeClass::trim);
+    /**
+     * Sets a better source for further slabs than the JDK's direct buffers.
+     *
+     * @param preferred returns that many bytes of page-aligned memory, which the garbage collector frees, if it can
+     */
+    public synchronized void allocateWith(IntFunction<Optional<ByteBuffer>> preferred) {
+        allocator = preferred;
+    }
+
+    /** Leaves each slab that has been unused since the last call to the garbage collector. */
+    public synchronized void trim() {
+        slabs.forEach(Slab::trim);
+    }
+
+    /** Returns the bytes that the pool keeps from the garbage collector. */
+    synchronized long heldBytes() {
+        return slabs.stream().filter(slab -> slab.held != null).count() * SLAB_BYTES;
+    }
+
+    /** Returns the bytes of the buffers that have not come back. */
+    public synchronized long usedBytes() {
+        return slabs.stream().mapToLong(slab -> slab.used.cardinality()).sum() * UNIT_BYTES;
     }
 
     /**
@@ -56,53 +84,75 @@ public final class DataBufferPool {
      * null if the length is too small or too large for the pool, or if no buffer is free.
      */
     public @Nullable Bytes acquire(int length) {
-        for (SizeClass size : sizes) {
-            if (length > LARGEST_COPIED && length <= size.bytes) {
-                ByteBuffer buffer = size.take();
-                return buffer == null
-                        ? null
-                        : PooledBuffer.wrap(buffer.slice(0, length), null, () -> size.giveBack(buffer));
+        Loan loan = borrow(length);
+        return loan == null ? null : PooledBuffer.wrap(loan.buffer, null, loan.giveBack);
+    }
+
+    /** Memory of a pool, with old contents. The borrower must run {@code giveBack} exactly once. */
+    public record Loan(ByteBuffer buffer, Runnable giveBack) {}
+
+    /** Takes memory like {@link #acquire}, but without a reference count. */
+    public @Nullable Loan borrow(int length) {
+        return length <= LARGEST_COPIED || length > SLAB_BYTES ? null : firstFit(length);
+    }
+
+    private synchronized @Nullable Loan firstFit(int length) {
+        int units = Math.ceilDiv(length, UNIT_BYTES);
+        for (Slab slab : slabs) {
+            int first = slab.findFree(units);
+            if (first >= 0) {
+                ByteBuffer buffer = slab.memory().slice(first * UNIT_BYTES, length);
+                slab.used.set(first, first + units);
+                return new Loan(buffer, () -> giveBack(slab, first, units));
             }
         }
         return null;
     }
 
-    /** The free list of one buffer size. It is LIFO, because the buffer used last may still be in the CPU cache. */
-    private static final class SizeClass {
-        private final int bytes;
-        private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
-        private final long limitBytes;
-        private long allocatedBytes;
+    private synchronized void giveBack(Slab slab, int first, int units) {
+        slab.used.clear(first, first + units);
+    }
+
+    private final class Slab {
+        private final BitSet used = new BitSet();
+        private @Nullable ByteBuffer held;
+
+        /** The memory until it is collected. A pool that is needed again before that must not allocate it twice. */
+        private WeakReference<@Nullable ByteBuffer> uncollected = new WeakReference<>(null);
+
         private boolean wasTaken;
 
-        SizeClass(int bytes, long limitBytes) {
-            this.bytes = bytes;
-            this.limitBytes = limitBytes;
+        /** Returns the first of that many adjacent free units, or -1. */
+        int findFree(int units) {
+            for (int first = used.nextClearBit(0); first + units <= SLAB_BYTES / UNIT_BYTES; ) {
+                int next = used.nextSetBit(first);
+                if (next < 0 || next - first >= units) {
+                    return first;
+                }
+                first = used.nextClearBit(next);
+            }
+            return -1;
         }
 
-        synchronized @Nullable ByteBuffer take() {
+        ByteBuffer memory() {
+            ByteBuffer memory = uncollected.get();
+            if (memory == null) {
+                memory = allocator
+                        .apply(SLAB_BYTES)
+                        .orElseGet(() -> ByteBuffer.allocateDirect(SLAB_BYTES + ALIGNMENT)
+                                .alignedSlice(ALIGNMENT));
+                uncollected = new WeakReference<>(memory);
+            }
+            held = memory;
             wasTaken = true;
-            if (!free.isEmpty() || allocatedBytes >= limitBytes) {
-                return free.pollFirst();
-            }
-            ByteBuffer slab = ByteBuffer.allocateDirect(SLAB_BYTES + ALIGNMENT).alignedSlice(ALIGNMENT);
-            allocatedBytes += SLAB_BYTES;
-            for (int at = 0; at < SLAB_BYTES; at += bytes) {
-                free.add(slab.slice(at, bytes));
-            }
-            return free.pollFirst();
+            return memory;
         }
 
-        synchronized void trim() {
-            if (!wasTaken && (long) free.size() * bytes == allocatedBytes) {
-                free.clear();
-                allocatedBytes = 0;
+        void trim() {
+            if (!wasTaken && used.isEmpty()) {
+                held = null;
             }
             wasTaken = false;
-        }
-
-        synchronized void giveBack(ByteBuffer buffer) {
-            free.addFirst(buffer);
         }
     }
 }

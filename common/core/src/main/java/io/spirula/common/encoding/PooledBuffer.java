@@ -1,9 +1,9 @@
 package io.spirula.common.encoding;
 
 import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +19,7 @@ import org.jspecify.annotations.Nullable;
  * access throws IllegalStateException.
  */
 public final class PooledBuffer extends OffHeapOrScatteredBytes {
-    /**
-     * The size in bytes of the pages whose checksums are cached. It equals the usual stripe unit of erasure-coded
-     * pools.
-     */
-    private static final int PAGE = 4096;
-
+    private static final int PAGE = Bytes.CRC_BLOCK_BYTES;
     private static final Cleaner CLEANER = Cleaner.create();
 
     private final Cleaner.Cleanable giveBack;
@@ -138,11 +133,14 @@ public final class PooledBuffer extends OffHeapOrScatteredBytes {
      * retained, and otherwise until they are next accessed.
      */
     public static ByteBuffer view(Bytes bytes) {
-        ByteBuffer lent = adjacent(List.of(bytes));
-        return lent != null
-                ? lent
-                : ByteBuffer.wrap(bytes.backingArray(), bytes.backingOffset(), bytes.size())
-                        .slice();
+        ByteBuffer lent = directView(bytes);
+        if (lent != null) {
+            return lent;
+        }
+        Bytes source = ScatteredBytes.inSource(bytes);
+        Bytes plain = source.isOnHeap() ? source : bytes;
+        return ByteBuffer.wrap(plain.backingArray(), plain.backingOffset(), plain.size())
+                .slice();
     }
 
     /** Returns whether two sequences are the same bytes in memory, and not only equal ones. Copies neither. */
@@ -153,20 +151,12 @@ public final class PooledBuffer extends OffHeapOrScatteredBytes {
                 && (one.indirect() != null || one.backingArray() == other.backingArray());
     }
 
-    /** Returns one {@link #view} of all parts, or null unless they are contiguous in one pooled buffer. */
-    public static @Nullable ByteBuffer adjacent(List<Bytes> parts) {
-        if (!(parts.get(0).indirect() instanceof PooledBuffer lent)) {
-            return null;
-        }
-        int start = parts.get(0).backingOffset();
-        int end = start;
-        for (Bytes part : parts) {
-            if (part.indirect() != lent || part.backingOffset() != end) {
-                return null;
-            }
-            end += part.size();
-        }
-        return lent.slice(start, end - start);
+    /** Returns a {@link #view}, or null unless the bytes are contiguous in one pooled buffer. Never copies them. */
+    public static @Nullable ByteBuffer directView(Bytes bytes) {
+        Bytes source = ScatteredBytes.inSource(bytes);
+        return source.indirect() instanceof PooledBuffer lent
+                ? lent.slice(source.backingOffset(), source.size())
+                : null;
     }
 
     /**
@@ -181,24 +171,26 @@ public final class PooledBuffer extends OffHeapOrScatteredBytes {
     }
 
     /**
-     * Returns the CRC32C of a range from seed -1. The checksums of whole pages are cached. Data that was checked on
-     * arrival therefore need not be read again when it is forwarded, even if its pages are reordered.
-     *
-     * @param view a view of {@code bytes}, whose position and limit may be changed
+     * Computes the {@link Bytes#sums} of contiguous bytes. The checksums of whole pages are cached, so data that was
+     * checked on arrival need not be read again when it is forwarded.
      */
-    static int crc32c(Bytes bytes, ByteBuffer view, int from, int length) {
-        int at = bytes.backingOffset() + from;
-        int[] pages = bytes.indirect() instanceof PooledBuffer lent && (at | length) % PAGE == 0
-                ? lent.pageSums(at + length)
+    static int[] sums(Bytes bytes) {
+        int at = bytes.backingOffset();
+        int size = bytes.size();
+        int[] pages = bytes.indirect() instanceof PooledBuffer lent && at % PAGE == 0 && size >= PAGE
+                ? lent.pageSums(at + size)
                 : null;
-        if (pages == null) {
-            return crc32c(view, from, length);
+        int[] sums = new int[Math.ceilDiv(size, PAGE)];
+        ByteBuffer view = view(bytes);
+        try {
+            for (int i = 0; i < sums.length; i++) {
+                int length = Math.min(PAGE, size - i * PAGE);
+                sums[i] = pages != null && length == PAGE ? pages[at / PAGE + i] : crc32c(view, i * PAGE, length);
+            }
+        } finally {
+            Reference.reachabilityFence(bytes);
         }
-        int crc = -1;
-        for (int page = at / PAGE; page < (at + length) / PAGE; page++) {
-            crc = Crc32c.zeros(crc ^ -1, PAGE) ^ pages[page];
-        }
-        return crc;
+        return sums;
     }
 
     private static int crc32c(ByteBuffer view, int from, int length) {
@@ -249,5 +241,11 @@ public final class PooledBuffer extends OffHeapOrScatteredBytes {
             buffer = null;
             giveBack.clean();
         }
+    }
+
+    /** Returns whether all of {@code bytes} are in pooled buffers, and none in the heap. */
+    public static boolean isPooled(Bytes bytes) {
+        ScatteredBytes list = ScatteredBytes.listOf(bytes);
+        return list != null ? list.isPooled() : directView(bytes) != null;
     }
 }

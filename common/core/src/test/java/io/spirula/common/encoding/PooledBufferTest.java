@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PooledBufferTest {
@@ -47,13 +47,13 @@ class PooledBufferTest {
     }
 
     @Test
-    void onlyConsecutivePartsAreAdjacent() {
-        assertThat(PooledBuffer.adjacent(List.of(lent.slice(1, 3), lent.slice(4, 2))))
+    void onlyBytesWithinOnePooledRangeHaveADirectView() {
+        Bytes both = ScatteredBytes.join(List.of(DATA, lent));
+
+        assertThat(PooledBuffer.directView(both.slice(DATA.size() + 1, 5)))
                 .isEqualTo(ByteBuffer.wrap(DATA.toArray(), 1, 5));
-        assertThat(PooledBuffer.adjacent(List.of(lent.slice(1, 3), lent.slice(5, 2))))
-                .isNull();
-        assertThat(PooledBuffer.adjacent(List.of(lent.slice(1, 3), DATA.slice(4, 2))))
-                .isNull();
+        assertThat(PooledBuffer.directView(both.slice(DATA.size() - 1, 5))).isNull();
+        assertThat(PooledBuffer.directView(both.slice(0, 5))).isNull();
     }
 
     @Test
@@ -94,14 +94,46 @@ class PooledBufferTest {
     @Test
     void aPoolDropsOnlyBuffersThatWereUnusedBetweenTwoTrims() {
         DataBufferPool pool = DataBufferPool.of(1 << 20);
-        List<Byte> firstBytes = new ArrayList<>();
-        for (int trims = 1; trims <= 3; trims++) {
-            Bytes buffer = Objects.requireNonNull(pool.acquire(64 << 10));
-            firstBytes.add(PooledBuffer.view(buffer).get(0));
-            PooledBuffer.view(buffer).put(0, (byte) 7);
-            PooledBuffer.discard(buffer);
-            IntStream.range(0, trims).forEach(unused -> pool.trim());
+        Bytes buffer = Objects.requireNonNull(pool.acquire(64 << 10));
+        pool.trim();
+        pool.trim();
+        assertThat(pool.heldBytes()).isPositive();
+
+        PooledBuffer.discard(buffer);
+        PooledBuffer.discard(Objects.requireNonNull(pool.acquire(64 << 10)));
+        pool.trim();
+        assertThat(pool.heldBytes()).isPositive();
+        pool.trim();
+        assertThat(pool.heldBytes()).isZero();
+    }
+
+    @Test
+    void buffersOfAllSizesShareTheMemoryOfAPoolAndNeverOverlap() {
+        DataBufferPool pool = DataBufferPool.of(1 << 20);
+        Random random = new Random(1);
+        DataBufferPool.Loan[] loans = new DataBufferPool.Loan[16];
+        for (int step = 0; step < 500; step++) {
+            int owner = random.nextInt(loans.length);
+            DataBufferPool.Loan old = loans[owner];
+            if (old != null) {
+                assertThat(pages(old).allMatch(at -> old.buffer().get(at) == owner))
+                        .isTrue();
+                old.giveBack().run();
+            }
+            loans[owner] = pool.borrow(random.nextInt(1 << 20));
+            if (loans[owner] != null) {
+                pages(loans[owner]).forEach(at -> loans[owner].buffer().put(at, (byte) owner));
+            }
         }
-        assertThat(firstBytes).containsExactly((byte) 0, (byte) 7, (byte) 0);
+        assertThat(pool.borrow(8 << 20)).isNull();
+        Stream.of(loans)
+                .filter(Objects::nonNull)
+                .forEach(loan -> loan.giveBack().run());
+
+        assertThat(pool.borrow(8 << 20)).isNotNull();
+    }
+
+    private static IntStream pages(DataBufferPool.Loan loan) {
+        return IntStream.iterate(0, at -> at < loan.buffer().capacity(), at -> at + 4096);
     }
 }

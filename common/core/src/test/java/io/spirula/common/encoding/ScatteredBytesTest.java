@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -63,9 +64,49 @@ class ScatteredBytesTest {
 
         assertThat(lent.crc32c(7)).isEqualTo(Crc32c.of(7, data, 0, data.length));
         assertThat(scattered.crc32c(7)).isEqualTo(Crc32c.of(7, expected, 0, expected.length));
-        Bytes gathered = ScatteredBytes.gather(scattered, DataBufferPool.of(1 << 20));
+        Bytes gathered = PooledBuffer.wrap(ByteBuffer.allocateDirect(scattered.size()), scattered.sums(), () -> {});
+        ScatteredBytes.gather(scattered, PooledBuffer.view(gathered));
         assertThat(PooledBuffer.view(gathered).isDirect()).isEqualTo(piece >= 4096);
         assertThat(gathered.sums()).isEqualTo(Bytes.wrap(expected).sums());
         assertThat(gathered).isEqualTo(Bytes.wrap(expected));
+    }
+
+    @Test
+    void slicesOfNestedListsHaveTheRightBytesAndChecksumsWithoutAConcatenation() {
+        Random random = new Random(1);
+        for (int round = 0; round < 200; round++) {
+            int grain = round % 2 == 0 ? 1 : 4096;
+            byte[] data = new byte[16 * 4096];
+            random.nextBytes(data);
+            Bytes expected = Bytes.wrap(data);
+            Bytes actual = PooledBuffer.wrap(
+                    ByteBuffer.allocateDirect(data.length).put(data).flip(), null, () -> {});
+            for (int depth = 0; depth < 3; depth++) {
+                int cut = random.nextInt(actual.size() / grain) * grain;
+                int rest = actual.size() - cut;
+                int size = actual.size() - 2 * grain;
+                expected = Bytes.concat(List.of(expected.slice(cut, rest), expected.slice(0, cut)))
+                        .slice(grain, size);
+                actual = ScatteredBytes.join(List.of(actual.slice(cut, rest), actual.slice(0, cut)))
+                        .slice(grain, size);
+            }
+
+            assertThat(actual.crc32c(7)).isEqualTo(expected.crc32c(7));
+            assertThat(actual.sums()).isEqualTo(expected.sums());
+            ScatteredBytes.visit(
+                    actual, (view, from, length) -> assertThat(view.isDirect()).isTrue());
+            assertThat(actual).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void theChecksumsOfASourceAreCarriedAlongInsteadOfComputedAgain() {
+        Bytes source = PooledBuffer.wrap(ByteBuffer.allocateDirect(3 * 4096), new int[] {1, 2, 3}, () -> {});
+        Bytes rotated = ScatteredBytes.of(source.size(), List.of(source), place -> {
+            place.at(0, 4096, 8192);
+            place.at(0, 0, 4096);
+        });
+
+        assertThat(rotated.slice(4096, 8192).sums()).containsExactly(3, 1);
     }
 }

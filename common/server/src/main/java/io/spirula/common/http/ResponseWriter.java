@@ -1,5 +1,6 @@
 package io.spirula.common.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,11 +19,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.common.http.message.Response;
+import io.spirula.common.msgr.netty.GatheringByteBuf;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteSource;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Sends one HTTP response with backpressure: reads at most one body buffer ahead of the socket. */
 final class ResponseWriter {
@@ -40,7 +43,7 @@ final class ResponseWriter {
     private final boolean head;
     private final boolean old;
     private ChannelFuture lastWrite;
-    /** The bytes of the last body buffer that have not been written to the socket yet. */
+    /** The bytes of the last body buffer that have not been written to the socket yet. They are retained. */
     private Bytes rest = Bytes.EMPTY;
 
     ResponseWriter(ChannelHandlerContext context, HttpRequest request) {
@@ -117,25 +120,36 @@ final class ResponseWriter {
                             ? CompletableFuture.completedFuture(Optional.of(remaining))
                             : done(awaited).thenApply(x -> Optional.of(remaining));
                 }));
-        Futures.whenDone(sent, (x, error) -> response.body().close());
+        Futures.whenDone(sent, (x, error) -> {
+            PooledBuffer.release(rest);
+            response.body().close();
+        });
         // The connection is closed after a failure. The client first gets the bytes from before it.
         return sent.exceptionallyCompose(
                 error -> done(lastWrite).handle((x, late) -> error).thenCompose(CompletableFuture::failedFuture));
     }
 
-    /** Returns the next bytes of a body. */
+    /** Returns the next bytes of a body, which are retained for {@link #writeData}. */
     private CompletableFuture<Bytes> next(ByteSource body) {
         return (rest.isEmpty() ? body.next() : CompletableFuture.completedFuture(rest)).thenApply(piece -> {
-            int size = PooledBuffer.view(piece).isDirect() ? piece.size() : Math.min(piece.size(), WRITE_BYTES);
+            if (rest.isEmpty()) {
+                PooledBuffer.retain(piece);
+            }
+            int size = PooledBuffer.isPooled(piece) ? piece.size() : Math.min(piece.size(), WRITE_BYTES);
             rest = piece.slice(size, piece.size() - size);
+            PooledBuffer.retain(rest);
             return piece.slice(0, size);
         });
     }
 
     private ChannelFuture writeData(Bytes piece) {
-        PooledBuffer.retain(piece);
-        return write(new DefaultHttpContent(Unpooled.wrappedBuffer(PooledBuffer.view(piece))))
-                .addListener(sent -> PooledBuffer.release(piece));
+        Consumer<ByteBuf> queue = part -> lastWrite = context.write(new DefaultHttpContent(part));
+        GatheringByteBuf.split(
+                piece, queue, (view, from, length) -> queue.accept(Unpooled.wrappedBuffer(view.slice(from, length))));
+        PooledBuffer.release(piece);
+        ChannelFuture written = lastWrite;
+        context.flush();
+        return written;
     }
 
     @SuppressWarnings("NullAway") // the only value of Void

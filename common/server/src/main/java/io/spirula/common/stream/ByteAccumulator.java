@@ -82,6 +82,7 @@ public final class ByteAccumulator {
             space().put(PooledBuffer.view(PooledBuffer.keep(piece))); // A pooled piece thereby returns to its pool.
         }
         size = end;
+        PooledBuffer.filled(buffer, size);
     }
 
     private boolean isInSpace(Bytes piece) {

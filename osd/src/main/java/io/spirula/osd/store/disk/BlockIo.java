@@ -1,7 +1,9 @@
 package io.spirula.osd.store.disk;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.osd.store.StoreException;
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -46,7 +48,7 @@ public final class BlockIo {
 
     private final Queue<ByteBuffer> small = new ConcurrentLinkedQueue<>();
     private final Queue<ByteBuffer> large = new ConcurrentLinkedQueue<>();
-    private final Semaphore lendable;
+    private final DataBufferPool pool;
     private final Semaphore readable;
     private final AtomicInteger idleTicks = new AtomicInteger();
 
@@ -57,17 +59,17 @@ public final class BlockIo {
     private final AtomicLongArray recentReads = new AtomicLongArray(RECENT_READS);
 
     public BlockIo(BlockFile file, LongSupplier nanoTime) {
-        this(file, nanoTime, READ_BUFFERS);
+        this(file, nanoTime, READ_BUFFERS, DataBufferPool.NONE);
     }
 
     /**
      * Creates the access to a block file with limited memory.
      *
      * @param readBuffers the most large buffers for reads that copy their data. Further reads block; writes never do.
-     *     Twice as many can be lent out until their data has been sent
+     * @param pool the memory for reads that are sent without a copy, and for gathering large writes
      */
-    public BlockIo(BlockFile file, LongSupplier nanoTime, int readBuffers) {
-        lendable = new Semaphore(2 * readBuffers);
+    public BlockIo(BlockFile file, LongSupplier nanoTime, int readBuffers, DataBufferPool pool) {
+        this.pool = pool;
         readable = new Semaphore(readBuffers, true);
         this.file = file;
         operations = new DiskOperationTracker(nanoTime);
@@ -111,25 +113,9 @@ public final class BlockIo {
         (buffer.capacity() == SMALL_BUFFER ? small : large).add(buffer);
     }
 
-    /**
-     * A large pooled read buffer that is lent out until its data has been sent. {@code giveBack} returns it to the
-     * pool.
-     */
-    public record BorrowedBuffer(ByteBuffer buffer, Runnable giveBack) {}
-
-    /**
-     * Borrows a large buffer whose data may be {@linkplain PooledBuffer#wrap sent without a copy}. Returns null if too
-     * many are in use.
-     */
-    public @Nullable BorrowedBuffer lend() {
-        if (!lendable.tryAcquire()) {
-            return null;
-        }
-        ByteBuffer buffer = fromPool(LARGE_BUFFER);
-        return new BorrowedBuffer(buffer, () -> {
-            toPool(buffer);
-            lendable.release();
-        });
+    /** Borrows a buffer whose data may be {@linkplain PooledBuffer#wrap sent without a copy}, or returns null. */
+    public DataBufferPool.@Nullable Loan lend(int bytes) {
+        return pool.borrow(bytes);
     }
 
     /** Records the start address of a client's large read, and returns whether a recent read started there too. */
@@ -147,7 +133,8 @@ public final class BlockIo {
         for (BlockWrite one : writes) {
             copied += asItIs(one.data()) == null ? one.data().size() : 0;
         }
-        ByteBuffer buffer = fromPool(copied);
+        DataBufferPool.Loan loan = copied > SMALL_BUFFER ? lend((int) Math.min(copied, LARGE_BUFFER)) : null;
+        ByteBuffer buffer = loan != null ? loan.buffer() : fromPool(copied);
         try (var _ = operations.begin()) {
             WriteCoalescer gathering = new WriteCoalescer(buffer);
             for (BlockWrite one : writes) {
@@ -158,7 +145,11 @@ public final class BlockIo {
         } catch (IOException e) {
             throw StoreException.failed("write the block file", e);
         } finally {
-            toPool(buffer);
+            if (loan != null) {
+                loan.giveBack().run();
+            } else {
+                toPool(buffer);
+            }
             Reference.reachabilityFence(writes);
         }
     }
@@ -168,7 +159,7 @@ public final class BlockIo {
      * null if the data must be copied.
      */
     private static @Nullable ByteBuffer asItIs(Bytes data) {
-        ByteBuffer lent = data.size() < SMALL_BUFFER ? null : PooledBuffer.adjacent(List.of(data));
+        ByteBuffer lent = data.size() < SMALL_BUFFER ? null : PooledBuffer.directView(data);
         return lent != null && lent.alignmentOffset(0, BlockFile.BLOCK) == 0 ? lent : null;
     }
 
@@ -191,7 +182,7 @@ public final class BlockIo {
                 transfers.add(new BlockFile.BufferAtPosition(position, lent));
                 return;
             }
-            ByteBuffer source = data.isOnHeap() ? null : PooledBuffer.view(data);
+
             for (int done = 0; done < data.size(); ) {
                 if (!buffer.hasRemaining()) {
                     write();
@@ -201,10 +192,10 @@ public final class BlockIo {
                     runPosition = position + done;
                 }
                 int count = Math.min(buffer.remaining(), data.size() - done);
-                if (source == null) {
+                if (data.isOnHeap()) {
                     buffer.put(data.backingArray(), data.backingOffset() + done, count);
                 } else {
-                    buffer.put(source.slice(done, count));
+                    ScatteredBytes.gather(data.slice(done, count), buffer);
                 }
                 done += count;
             }

@@ -1,5 +1,6 @@
 package io.spirula.osd.store.disk;
 
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.osd.store.StoreException;
 import java.util.function.BooleanSupplier;
@@ -51,6 +52,9 @@ public interface IoWorkers {
     void signal();
 
     long nanoTime();
+
+    /** Returns the pool for the data of large reads and writes. */
+    DataBufferPool buffers();
 
     /**
      * Returns a per-thread counter of disk reads. By comparing two values, a caller can tell whether its thread has

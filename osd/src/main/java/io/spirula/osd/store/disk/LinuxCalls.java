@@ -18,6 +18,10 @@ final class LinuxCalls {
 
     private static final int PROT_READ_WRITE = 3;
     private static final int MAP_SHARED = 1;
+    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
+
+    /** The descriptor with which {@link #map} allocates memory. */
+    static final int NO_FILE = -1;
 
     static final MethodHandle OPEN = function("open", JAVA_INT, ADDRESS, JAVA_INT);
     static final MethodHandle FADVISE = function("posix_fadvise", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
@@ -61,8 +65,9 @@ final class LinuxCalls {
     @SuppressWarnings("restricted")
     static @Nullable MemorySegment map(int descriptor, long offset, long length) {
         try {
+            int flags = descriptor == NO_FILE ? MAP_PRIVATE_ANONYMOUS : MAP_SHARED;
             MemorySegment start = (MemorySegment)
-                    MMAP.invokeExact(MemorySegment.NULL, length, PROT_READ_WRITE, MAP_SHARED, descriptor, offset);
+                    MMAP.invokeExact(MemorySegment.NULL, length, PROT_READ_WRITE, flags, descriptor, offset);
             return start.address() == -1 ? null : start.reinterpret(length);
         } catch (Throwable e) {
             throw impossible(e);

@@ -1,7 +1,7 @@
 package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.osd.store.disk.BlockFile;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ record BlocksToWrite(int first, int end, List<Bytes> parts) {
             return only;
         }
         ByteBuffer all = ByteBuffer.allocate(count() * BLOCK);
-        parts.forEach(part -> all.put(PooledBuffer.view(part)));
+        parts.forEach(part -> ScatteredBytes.gather(part, all));
         return Bytes.wrap(all.array());
     }
 }

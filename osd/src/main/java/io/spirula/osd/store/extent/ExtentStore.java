@@ -179,7 +179,7 @@ public final class ExtentStore implements ObjectStore {
                 : JournalReplay.run(devices.journal(), db);
         hasOrphanedSpace = !isReadOnly && OrphanedSpaceMarker.isSet(db);
         ComponentListener events = new ComponentListener();
-        BlockIo io = new BlockIo(devices.data(), workers::nanoTime, options.readBuffers());
+        BlockIo io = new BlockIo(devices.data(), workers::nanoTime, options.readBuffers(), workers.buffers());
         DeferredWriteBack writeBack = new DeferredWriteBack(io, workers, reactor, options.writeBackBytes(), events);
         JournalWriter journal = isReadOnly ? replay.keepIn(writeBack) : replay.finish(io, devices.newIdentifier());
         reads = new NonBlockingDatabaseReader(db, new InlineReadPolicy(workers::nanoTime, workers::diskReads));

@@ -2,6 +2,7 @@ package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.osd.store.CompressionPolicy;
 import io.spirula.osd.store.ObjectStore;
@@ -120,8 +121,8 @@ record ObjectDataWriter(TransactionDataChanges changes, Onode onode, ExtentWrite
         ByteBuffer all = ByteBuffer.allocate(length).put(PooledBuffer.view(old));
         int skipped = (int) Math.max(0, -at);
         int count = (int) Math.min(data.size(), length - at) - skipped;
-        return Bytes.wrap(all.put((int) at + skipped, PooledBuffer.view(data), skipped, count)
-                .array());
+        ScatteredBytes.gather(data.slice(skipped, count), all.position((int) at + skipped));
+        return Bytes.wrap(all.array());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
@@ -244,7 +245,7 @@ final class ReadPlan {
     @Nullable
     Bytes lend(BlockIo io) {
         boolean suits = length > BlockIo.SMALL_BUFFER && sums.length <= BlockIo.LARGE_BUFFER / BLOCK && !isInMemory();
-        BlockIo.BorrowedBuffer loan = suits ? io.lend() : null;
+        DataBufferPool.Loan loan = suits ? io.lend(sums.length * BLOCK) : null;
         if (loan == null) {
             return null;
         }

@@ -15,7 +15,7 @@ import io.spirula.osd.store.disk.OsdMemoryBudget;
  * @param blockBytes the capacity of the store; Long.MAX_VALUE for its whole device or file system. Ceph:
  *     bluestore_block_size
  * @param commitDelayNanos the longest time for which a commit waits for more transactions: osd_commit_delay_max
- * @param readBuffers the number of large reads that can copy their data at a time. Twice as many can send it directly
+ * @param readBuffers the number of large reads that can copy their data at a time
  */
 public record StoreOptions(
         long memtableBytes,

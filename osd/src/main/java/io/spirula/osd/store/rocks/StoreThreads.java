@@ -1,5 +1,7 @@
 package io.spirula.osd.store.rocks;
 
+import io.spirula.osd.store.disk.HugePages;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.IoWorkers;
@@ -156,5 +158,11 @@ final class StoreThreads implements IoWorkers {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    @Override
+    public DataBufferPool buffers() {
+        DataBufferPool.SHARED.allocateWith(HugePages::allocate);
+        return DataBufferPool.SHARED;
     }
 }

@@ -1,5 +1,6 @@
 package io.spirula.osd.store.simulated;
 
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.osd.store.disk.IoWorkers;
 import io.spirula.osd.store.disk.PageCacheReadNotifier;
@@ -164,5 +165,11 @@ public final class SimulatedWorkers implements IoWorkers {
             run(tasks.getFirst());
         }
         isEnded = true;
+    }
+
+    /** Returns a new pool, so that a run does not depend on others in the process. */
+    @Override
+    public DataBufferPool buffers() {
+        return DataBufferPool.of(64 << 20);
     }
 }

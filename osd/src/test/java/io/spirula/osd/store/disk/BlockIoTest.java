@@ -3,6 +3,7 @@ package io.spirula.osd.store.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.osd.store.simulated.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -15,7 +16,8 @@ class BlockIoTest {
 
     @Test
     void onlyALargeReadWaitsWhileOthersHaveAllTheirBuffers() {
-        BlockIo io = new BlockIo(new SimulatedDisk(LARGE).newFile(), () -> 0);
+        BlockIo io = new BlockIo(
+                new SimulatedDisk(LARGE).newFile(), () -> 0, BlockIo.READ_BUFFERS, DataBufferPool.of(LARGE));
         List<ByteBuffer> taken = Stream.generate(() -> io.take(LARGE))
                 .limit(BlockIo.READ_BUFFERS)
                 .toList();
@@ -27,7 +29,7 @@ class BlockIoTest {
 
         io.giveBack(io.take(BlockFile.BLOCK));
         io.write(List.of(new BlockWrite(0, Bytes.zeros(LARGE))));
-        assertThat(io.lend()).isNotNull();
+        assertThat(io.lend(LARGE)).isNotNull();
         assertThat(next).isNotDone();
 
         io.giveBack(taken.getFirst());

@@ -13,6 +13,7 @@ import io.spirula.common.message.TraceInfo;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,7 +153,20 @@ public record OsdOp(
             ops.add(new ObjectOp(h.code(), h.flags(), h.args(), h.payload(data, at)));
             at += h.payloadLength();
         }
+        if (!data.isOnHeap() && ops.stream().anyMatch(op -> op.input().size() > LARGEST_COPIED_BYTES)) {
+            ops.replaceAll(OsdOp::withSmallInputOnHeap);
+        }
         return ops;
+    }
+
+    /** Copies an input such as an attribute. Reading it in place would move the large data beside it to the heap. */
+    private static ObjectOp withSmallInputOnHeap(ObjectOp op) {
+        if (op.input().isEmpty() || op.input().size() > LARGEST_COPIED_BYTES) {
+            return op;
+        }
+        byte[] input = new byte[op.input().size()];
+        ScatteredBytes.gather(op.input(), ByteBuffer.wrap(input));
+        return new ObjectOp(op.code(), op.flags(), op.args(), Bytes.wrap(input));
     }
 
     /**

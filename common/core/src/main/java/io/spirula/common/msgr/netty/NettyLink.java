@@ -1,7 +1,6 @@
 package io.spirula.common.msgr.netty;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,8 +8,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.PooledBuffer;
-import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.msgr.Transport;
 import io.spirula.common.types.EntityAddr;
 import java.io.IOException;
@@ -18,8 +15,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.NotYetConnectedException;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +28,6 @@ final class NettyLink extends ChannelInboundHandlerAdapter
     private static final int CHUNK_BYTES = 32 << 10;
     /** The number of bytes after which a long message is flushed, while its copied bytes are still in the CPU cache. */
     private static final int FLUSH_INTERVAL_BYTES = 256 << 10;
-
-    /**
-     * The maximum number of ranges in one composite Netty buffer. Netty copies a buffer with more ranges than one
-     * writev call accepts.
-     */
-    private static final int MOST_GATHERED = 256;
 
     private final NettyReactor reactor;
     private final Transport.LinkHandler handler;
@@ -99,37 +88,22 @@ final class NettyLink extends ChannelInboundHandlerAdapter
             write(bytes.backingArray(), bytes.backingOffset(), bytes.size());
             return;
         }
-        List<ByteBuffer> lent = new ArrayList<>();
-        ScatteredBytes.visit(bytes, (view, from, length) -> {
-            if (view.isDirect()) {
-                lent.add(view.slice(from, length));
-                if (lent.size() == MOST_GATHERED) {
-                    writeLent(bytes, lent);
-                }
-            } else {
-                writeLent(bytes, lent);
-                write(view.array(), view.arrayOffset() + from, length);
-            }
-        });
-        writeLent(bytes, lent);
+        GatheringByteBuf.split(
+                bytes, this::writeLent, (view, from, length) -> write(view.array(), view.arrayOffset() + from, length));
     }
 
-    /**
-     * Writes {@code pieces}, which are views of the pooled buffers behind {@code bytes}, to the socket without a copy.
-     * Retains the buffers until the write completes, and clears the list.
-     */
-    private void writeLent(Bytes bytes, List<ByteBuffer> pieces) {
+    /** Writes ranges of pooled buffers to the socket without a copy, which releases them. */
+    private void writeLent(ByteBuf ranges) {
         Channel to = channel;
-        if (!pieces.isEmpty() && !closed && to != null) {
-            if (chunk != null) {
-                to.write(chunk, to.voidPromise());
-                chunk = null;
-            }
-            PooledBuffer.retain(bytes);
-            to.write(Unpooled.wrappedBuffer(pieces.toArray(ByteBuffer[]::new)))
-                    .addListener(sent -> PooledBuffer.release(bytes));
+        if (closed || to == null) {
+            ranges.release();
+            return;
         }
-        pieces.clear();
+        if (chunk != null) {
+            to.write(chunk, to.voidPromise());
+            chunk = null;
+        }
+        to.write(ranges, to.voidPromise());
     }
 
     @Override
