@@ -547,7 +547,9 @@ public final class ShardReader {
                 return;
             }
             long waited = clock.nanoTime() - startedNanos;
-            tasks.later(Duration.ofNanos(waited), this::isLate);
+            long early = HedgedReadPolicy.transferNanos(count) - waited;
+tasks.later(Duration.ofNanos(early > 0 ? early : waited), this::isLate);
+if (early > 0) { return; }
             SortedMap<Integer, PgShard> late = new TreeMap<>(available);
             late.keySet().removeIf(shard -> !requested.contains(shard) || arrived.containsKey(shard));
             Set<Integer> others = new TreeSet<>(available.keySet());

@@ -39,6 +39,9 @@ public final class HedgedReadPolicy {
     private static final long LEAST_NANOS = 2_000_000;
     private static final long FIRST_NANOS = 100_000_000;
 
+/** The time for a byte at 50 MB/s, which a busy disk or network may need. */
+private static final long NANOS_PER_BYTE = 20;
+
     private final Reactor reactor;
     private final long[] nanos = new long[REMEMBERED];
     /** The shard reads in flight that are not late yet, oldest first. */
@@ -123,7 +126,10 @@ public final class HedgedReadPolicy {
         return true;
     }
 
-    public boolean isAnySlow() {
+    /** Returns the time before which a read of that size is not hedged, however quick the latest reads were. */
+public static long transferNanos(int bytes) { return bytes * NANOS_PER_BYTE; }
+
+public boolean isAnySlow() {
         return !slow.isEmpty();
     }
 

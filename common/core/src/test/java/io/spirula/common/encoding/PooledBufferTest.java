@@ -136,4 +136,13 @@ class PooledBufferTest {
     private static IntStream pages(DataBufferPool.Loan loan) {
         return IntStream.iterate(0, at -> at < loan.buffer().capacity(), at -> at + 4096);
     }
+
+@Test
+void aLentListGivesItsBuffersBackOnceItHasBeenCopied() {
+Bytes loan = PooledBuffer.share(ScatteredBytes.join(List.of(DATA, lent)));
+
+assertThat(loan.slice(DATA.size(), 4)).isEqualTo(Bytes.of("some"));
+assertThat(givenBack).hasValue(1);
+assertThat(loan).isEqualTo(Bytes.concat(List.of(DATA, DATA)));
+}
 }

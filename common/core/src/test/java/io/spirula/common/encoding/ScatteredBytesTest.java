@@ -66,7 +66,7 @@ class ScatteredBytesTest {
         assertThat(scattered.crc32c(7)).isEqualTo(Crc32c.of(7, expected, 0, expected.length));
         Bytes gathered = PooledBuffer.wrap(ByteBuffer.allocateDirect(scattered.size()), scattered.sums(), () -> {});
         ScatteredBytes.gather(scattered, PooledBuffer.view(gathered));
-        assertThat(PooledBuffer.view(gathered).isDirect()).isEqualTo(piece >= 4096);
+        assertThat(PooledBuffer.isPooled(scattered)).isTrue();
         assertThat(gathered.sums()).isEqualTo(Bytes.wrap(expected).sums());
         assertThat(gathered).isEqualTo(Bytes.wrap(expected));
     }

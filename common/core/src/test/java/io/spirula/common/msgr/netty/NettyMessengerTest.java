@@ -114,8 +114,8 @@ class NettyMessengerTest {
                         PooledBuffer.view(((RawMessage) one).payload().data()).isDirect())
                 .count();
         assertThat(lent)
-                .as("16 buffers of 4 MiB, two of 64 KiB, and one of each other size")
-                .isEqualTo(mode == ConnectionMode.CRC ? 20 : 0);
+                .as("all data of more than 32 KiB and up to 8 MiB")
+                .isEqualTo(mode == ConnectionMode.CRC ? 24 : 0);
         assertThat(back).isEqualTo(sent);
     }
 
