@@ -38,14 +38,18 @@ record S3TrainingLoad(S3Client client) {
         new S3TrainingLoad(new S3Client(URI.create(args[0]), ACCESS_KEY, SECRET_KEY)).run(Integer.parseInt(args[1]));
     }
 
-    /** Sends about five requests for each object. The first failure ends the run with an exception. */
+    /** Sends about seven requests for each object. The first failure ends the run with an exception. */
     private void run(int objects) {
         Bytes small = Bytes.zeros(4096);
         Bytes large = Bytes.zeros(9 << 20);
         send("PUT", BUCKET, Map.of(), Map.of(PAYLOAD, UNSIGNED), Bytes.EMPTY);
         repeat(objects * 3 / 2, i -> put(i, key(i % objects), small));
         repeat(objects * 3, i -> sendWithoutBody(i, i % 7 == 0 ? "HEAD" : "GET", key(i % objects), Map.of()));
-        repeat(Math.max(CLIENTS, objects / 100), i -> put(i, BUCKET + "/large-" + i % CLIENTS, large));
+        // An object of one piece takes other paths than an inline one, and than one that is streamed.
+Bytes medium = Bytes.zeros(300_000);
+repeat(objects / 2, i -> put(i, BUCKET + "/medium-" + i, medium));
+repeat(objects * 2, i -> sendWithoutBody(i, "GET", BUCKET + "/medium-" + i % (objects / 2), Map.of()));
+repeat(Math.max(CLIENTS, objects / 100), i -> put(i, BUCKET + "/large-" + i % CLIENTS, large));
         repeat(
                 Math.max(CLIENTS, objects / 25),
                 i -> sendWithoutBody(i, "GET", BUCKET + "/large-" + i % CLIENTS, Map.of()));
