@@ -15,7 +15,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,29 +171,29 @@ class ShardTrafficTest extends ErasureScenario {
 
     @Test
     void aLargeReadMayTakeLongerThanTheSmallOnesBeforeIt() {
-create(3, "k=2 m=1", 4 << 20);
-slowestOf(100, 1);
-shardsRead.clear();
+        create(3, "k=2 m=1", 4 << 20);
+        slowestOf(100, 1);
+        shardsRead.clear();
 
-osd(1).host().stall(Duration.ofMillis(20));
-assertThat(await(io.read(OBJECT, 0, content.size()))).isEqualTo(content);
+        osd(1).host().stall(Duration.ofMillis(20));
+        assertThat(await(io.read(OBJECT, 0, content.size()))).isEqualTo(content);
 
-assertThat(shardsRead).containsExactly(1);
-}
+        assertThat(shardsRead).containsExactly(1);
+    }
 
-@ParameterizedTest
-@CsvSource({"k=4 m=2", "k=4 m=2 plugin=isa", "k=4 m=2 plugin=clay"})
-void aLargeUnalignedRangeIsDecodedInSteps(String profile) {
-create(6, profile, (512 << 10) + UNIT + 77);
-osd(1).host().stall(Duration.ofSeconds(5));
-osd(3).host().stall(Duration.ofSeconds(5));
+    @ParameterizedTest
+    @CsvSource({"k=4 m=2", "k=4 m=2 plugin=isa", "k=4 m=2 plugin=clay"})
+    void aLargeUnalignedRangeIsDecodedInSteps(String profile) {
+        create(6, profile, (512 << 10) + UNIT + 77);
+        osd(1).host().stall(Duration.ofSeconds(5));
+        osd(3).host().stall(Duration.ofSeconds(5));
 
-assertThat(await(io.read(OBJECT, 33, content.size()))).isEqualTo(content.slice(33, content.size() - 33));
-assertThat(shardsRead).contains(4, 5);
-}
+        assertThat(await(io.read(OBJECT, 33, content.size()))).isEqualTo(content.slice(33, content.size() - 33));
+        assertThat(shardsRead).contains(4, 5);
+    }
 
-@Test
-void aReadThatOtherShardsCannotServeWaitsQuietly() {
+    @Test
+    void aReadThatOtherShardsCannotServeWaitsQuietly() {
         create(3, "k=2 m=1", 4 * UNIT);
         slowestOf(100, 1);
         osd(1).host().stall(Duration.ofSeconds(8));

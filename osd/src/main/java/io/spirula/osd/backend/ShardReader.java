@@ -548,8 +548,10 @@ public final class ShardReader {
             }
             long waited = clock.nanoTime() - startedNanos;
             long early = HedgedReadPolicy.transferNanos(count) - waited;
-tasks.later(Duration.ofNanos(early > 0 ? early : waited), this::isLate);
-if (early > 0) { return; }
+            tasks.later(Duration.ofNanos(early > 0 ? early : waited), this::isLate);
+            if (early > 0) {
+                return;
+            }
             SortedMap<Integer, PgShard> late = new TreeMap<>(available);
             late.keySet().removeIf(shard -> !requested.contains(shard) || arrived.containsKey(shard));
             Set<Integer> others = new TreeSet<>(available.keySet());

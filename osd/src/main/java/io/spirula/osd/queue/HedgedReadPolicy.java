@@ -39,8 +39,8 @@ public final class HedgedReadPolicy {
     private static final long LEAST_NANOS = 2_000_000;
     private static final long FIRST_NANOS = 100_000_000;
 
-/** The time for a byte at 50 MB/s, which a busy disk or network may need. */
-private static final long NANOS_PER_BYTE = 20;
+    /** The time for a byte at 50 MB/s, which a busy disk or network may need. */
+    private static final long NANOS_PER_BYTE = 20;
 
     private final Reactor reactor;
     private final long[] nanos = new long[REMEMBERED];
@@ -127,9 +127,11 @@ private static final long NANOS_PER_BYTE = 20;
     }
 
     /** Returns the time before which a read of that size is not hedged, however quick the latest reads were. */
-public static long transferNanos(int bytes) { return bytes * NANOS_PER_BYTE; }
+    public static long transferNanos(int bytes) {
+        return bytes * NANOS_PER_BYTE;
+    }
 
-public boolean isAnySlow() {
+    public boolean isAnySlow() {
         return !slow.isEmpty();
     }
 

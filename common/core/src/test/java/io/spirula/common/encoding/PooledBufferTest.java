@@ -137,12 +137,12 @@ class PooledBufferTest {
         return IntStream.iterate(0, at -> at < loan.buffer().capacity(), at -> at + 4096);
     }
 
-@Test
-void aLentListGivesItsBuffersBackOnceItHasBeenCopied() {
-Bytes loan = PooledBuffer.share(ScatteredBytes.join(List.of(DATA, lent)));
+    @Test
+    void aLentListGivesItsBuffersBackOnceItHasBeenCopied() {
+        Bytes loan = PooledBuffer.share(ScatteredBytes.join(List.of(DATA, lent)));
 
-assertThat(loan.slice(DATA.size(), 4)).isEqualTo(Bytes.of("some"));
-assertThat(givenBack).hasValue(1);
-assertThat(loan).isEqualTo(Bytes.concat(List.of(DATA, DATA)));
-}
+        assertThat(loan.slice(DATA.size(), 4)).isEqualTo(Bytes.of("some"));
+        assertThat(givenBack).hasValue(1);
+        assertThat(loan).isEqualTo(Bytes.concat(List.of(DATA, DATA)));
+    }
 }

@@ -108,9 +108,9 @@ public final class PoolPlan {
 
     static ClusterCommand setProfile(String name, Layout code) {
         List<String> profile = new ArrayList<>(List.of("k=" + code.k(), "m=" + code.m(), "crush-failure-domain=osd"));
-if (code.m() == 2 && code.k() <= 8) { // The factors are the first powers of 2, which are the cheapest.
-profile.add("plugin=isa");
-}
+        if (code.m() == 2 && code.k() <= 8) { // The factors are the first powers of 2, which are the cheapest.
+            profile.add("plugin=isa");
+        }
         return ClusterCommand.of("osd erasure-code-profile set", "name", name, "profile", profile);
     }
 

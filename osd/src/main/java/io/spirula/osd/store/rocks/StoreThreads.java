@@ -1,9 +1,9 @@
 package io.spirula.osd.store.rocks;
 
-import io.spirula.osd.store.disk.HugePages;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.HugePages;
 import io.spirula.osd.store.disk.IoWorkers;
 import io.spirula.osd.store.disk.LinuxFile;
 import io.spirula.osd.store.disk.PageCacheReadNotifier;

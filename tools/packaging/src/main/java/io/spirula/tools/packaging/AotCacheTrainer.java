@@ -174,7 +174,7 @@ final class AotCacheTrainer {
             command.addAll(List.of("--rgw-frontends", "endpoint=127.0.0.1:" + ports.reserve(10)));
             IntStream.rangeClosed(1, 4).forEach(disk -> command.add(work + "/disk" + disk));
             List<String> image = workload(RadosTrainingLoad.class, work + "/disk1/ceph.conf", "rbd");
-            serveS3(command, STANDALONE_OBJECTS, List.of(image), work);
+            serveS3(command, CLUSTER_OBJECTS, List.of(image), work);
         }
     }
 

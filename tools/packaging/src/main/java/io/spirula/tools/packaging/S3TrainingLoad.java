@@ -46,10 +46,10 @@ record S3TrainingLoad(S3Client client) {
         repeat(objects * 3 / 2, i -> put(i, key(i % objects), small));
         repeat(objects * 3, i -> sendWithoutBody(i, i % 7 == 0 ? "HEAD" : "GET", key(i % objects), Map.of()));
         // An object of one piece takes other paths than an inline one, and than one that is streamed.
-Bytes medium = Bytes.zeros(300_000);
-repeat(objects / 2, i -> put(i, BUCKET + "/medium-" + i, medium));
-repeat(objects * 2, i -> sendWithoutBody(i, "GET", BUCKET + "/medium-" + i % (objects / 2), Map.of()));
-repeat(Math.max(CLIENTS, objects / 100), i -> put(i, BUCKET + "/large-" + i % CLIENTS, large));
+        Bytes medium = Bytes.zeros(300_000);
+        repeat(objects / 2, i -> put(i, BUCKET + "/medium-" + i, medium));
+        repeat(objects * 2, i -> sendWithoutBody(i, "GET", BUCKET + "/medium-" + i % (objects / 2), Map.of()));
+        repeat(Math.max(CLIENTS, objects / 100), i -> put(i, BUCKET + "/large-" + i % CLIENTS, large));
         repeat(
                 Math.max(CLIENTS, objects / 25),
                 i -> sendWithoutBody(i, "GET", BUCKET + "/large-" + i % CLIENTS, Map.of()));
