@@ -105,7 +105,7 @@ public final class SimNetwork {
      * garbage collector would decide when.
      */
     public void usePooledBuffers() {
-        buffers = DataBufferPool.of(1L << 40);
+        buffers = DataBufferPool.of(4L << 30);
     }
 
     public DataBufferPool buffers() {

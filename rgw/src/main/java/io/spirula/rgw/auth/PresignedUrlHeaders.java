@@ -49,6 +49,9 @@ final class PresignedUrlHeaders {
      * replaces an unsigned header of the same name, because SigV4 signs the whole query.
      */
     static Request preferred(Request request, List<String> signedHeaders) {
+        if (!hasAny(request.query())) {
+            return request;
+        }
         for (QueryParameters.Parameter p : request.query().all()) {
             String name = lower(p);
             if (isHeader(name) && !SIGNATURE.contains(name) && !signedHeaders.contains(name)) {

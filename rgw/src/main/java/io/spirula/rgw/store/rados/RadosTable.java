@@ -60,7 +60,7 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
             return onShard(
                     shards,
                     row,
-                    shard -> shards.objects().read(shard.object, keys.values()).thenApply(found -> {
+                    shard -> shard.reader(context, shards).read(keys.values()).thenApply(found -> {
                         context.resharder().recordState(shards, shard, found.state());
                         return found.state().serves(row, shards.table)
                                 ? AttemptOutcome.done(cells(keys, found))

@@ -15,6 +15,7 @@ final class TableShard {
     @Nullable
     ShardState state;
 
+    private @Nullable ShardReadBatcher reader;
     private @Nullable ShardWriteBatcher writer;
     private @Nullable ShardCompactor compactor;
 
@@ -47,6 +48,14 @@ final class TableShard {
 
     ShardState.ShardRef link() {
         return new ShardState.ShardRef(row, object);
+    }
+
+    ShardReadBatcher reader(RadosStoreContext context, ShardMap shards) {
+        if (reader == null) {
+            reader = new ShardReadBatcher(
+                    context.reactor(), keys -> shards.objects().read(object, keys));
+        }
+        return reader;
     }
 
     ShardWriteBatcher writer(RadosStoreContext context, ShardMap shards) {
