@@ -1,4 +1,4 @@
-"""S3 servers that run as one process in one directory: Spirula's standalone gateway and its peers.
+"""S3 servers that run as one process: Spirula's standalone gateway, `spirula server`, and their peers.
 
 The peers come from conda-forge. They listen only on 127.0.0.1, and their telemetry is off.
 """
@@ -16,6 +16,7 @@ from s3_load import BUCKET, USER, S3Client
 
 PACKAGES = ["minio-server=2025.01.20.14.49.07", "seaweedfs=4.18", "garage=2.2.0"]
 PEERS = f"{CHECKOUT}/it/system/target/s3-peers"
+DISKS = [f"data/disk{number}" for number in range(1, 5)]
 
 
 def install_peers():
@@ -114,13 +115,45 @@ class StandaloneGateway(S3Server):
 class Minio(S3Server):
     """MinIO with its defaults: it syncs an object's files before it answers, but not their directory."""
 
-    title, serves_tls = "MinIO", True
+    title, serves_tls, drives = "MinIO", True, "data"
     environment = {"MINIO_ROOT_USER": USER.access, "MINIO_ROOT_PASSWORD": USER.secret}
     environment |= {"MINIO_UPDATE": "off", "MINIO_CALLHOME_ENABLE": "off", "MINIO_BROWSER": "off"}
 
     def command(self, port, tls):
         certificates = ["--certs-dir", "tls" if tls else "no-tls"]
-        return [f"{PEERS}/bin/minio", "server", "data", "--quiet", "--address", f"127.0.0.1:{port}", *certificates]
+        return [f"{PEERS}/bin/minio", "server", self.drives, "--quiet", "--address", f"127.0.0.1:{port}", *certificates]
+
+
+class FourDiskMinio(Minio):
+    """MinIO with four drives, for which it chooses 2+2. MINIO_CI_CD permits drives on the root file system."""
+
+    drives, environment = "data/disk{1...4}", Minio.environment | {"MINIO_CI_CD": "1"}
+
+    def lose_disk(self):
+        """Puts a file in the place of a drive, because MinIO would refill a directory."""
+        os.rename(f"{self.directory}/{DISKS[-1]}", f"{self.directory}/lost")
+        self.write(DISKS[-1], "")
+
+
+class FourDiskServer(S3Server):
+    """`spirula server` with four directories, for which it chooses 2+2."""
+
+    title = "Spirula"
+
+    def command(self, port, _):
+        disks = [f"{self.directory}/{disk}" for disk in DISKS]
+        for disk in disks:
+            os.makedirs(disk, exist_ok=True)
+        first = next(first for first in range(27500, 28000, 10) if not any(map(listens, range(first, first + 10))))
+        options = ["--public-addr", "127.0.0.1", "--rgw-frontends", f"endpoint=127.0.0.1:{port}"]
+        options += ["--console-port", str(first), "--mon-port", str(first + 1)]
+        return [f"{BIN}/spirula", "server", *options, "--access-key", USER.access, "--secret-key", USER.secret, *disks]
+
+    def pack_small_objects(self):
+        run(f"{BIN}/radosgw-admin", "-c", f"{self.directory}/{DISKS[0]}/ceph.conf", "gc", "process", "--include-all")
+
+    def lose_disk(self):
+        os.rename(f"{self.directory}/{DISKS[-1]}", f"{self.directory}/lost")
 
 
 class SeaweedFs(S3Server):

@@ -18,6 +18,12 @@ def number(value):
     return f"{value:,.{0 if value >= 100 else 1 if value >= 10 else 2}f}"
 
 
+def marked(ours, theirs, is_worse):
+    """Returns the cells for a figure of Spirula and that of a peer. Spirula's is bold if it is worse."""
+    text = number(ours)
+    return [f"**{text}**" if is_worse and text != number(theirs) else text, float(theirs)]
+
+
 def columns(*names):
     """Returns the headings for the cells of `versus`."""
     return [heading for name in names for heading in (name, "Ceph", "ratio")]
