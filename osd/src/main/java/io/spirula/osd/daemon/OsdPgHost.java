@@ -342,7 +342,7 @@ final class OsdPgHost implements OsdServicesForPg {
     @Override
     public void replicated(long bytes, long nanos) {
         metrics.replicated(bytes, nanos);
-        recovery().throttle().clientAnswered(nanos);
+        recovery().throttle().primaryAnswered(nanos);
     }
 
     @Override

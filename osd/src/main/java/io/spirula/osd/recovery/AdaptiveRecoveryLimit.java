@@ -3,11 +3,10 @@ package io.spirula.osd.recovery;
 import java.time.Duration;
 
 /**
- * Derives from the latencies of clients' requests how much data an OSD may recover at a time.
+ * Derives from the latencies of clients' requests how much data an OSD may recover at a time, and how often.
  *
- * <p>The usual latency is the median of the requests that did not overlap recovery. A request is slow if it takes more
- * than twice as long plus osd_recovery_client_delay. After each window of requests, the limit is halved if more than a
- * tenth of them were slow, and otherwise grows.
+ * <p>Each window of requests is compared with two {@linkplain LatencyBaseline targets}. Missing the one for the tail
+ * halves the limit of bytes. Missing the one for the median lengthens the interval between the rounds of recovery.
  */
 final class AdaptiveRecoveryLimit {
     /** The lower bound of the limit on recovery bytes in flight. */
@@ -17,40 +16,39 @@ final class AdaptiveRecoveryLimit {
     private static final long WINDOW_NANOS = Duration.ofMillis(100).toNanos();
     private static final int WINDOW_REQUESTS_MIN = 4;
 
-    /**
-     * The latency above which a request is ignored for the median: it has waited for something other than a disk, such
-     * as peering.
-     */
-    private static final long USUAL_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+    /** The longest interval, which reserves about 33 rounds a second for recovery on disks that are fast enough. */
+    private static final long INTERVAL_NANOS_MAX = Duration.ofMillis(30).toNanos();
 
-    /** The step size of the running median: each sample moves the estimate by 1/STEPS of its value. */
-    private static final int STEPS = 32;
+    private static final long INTERVAL_STEP_NANOS = Duration.ofMillis(2).toNanos();
 
-    private long usualNanos = Duration.ofMillis(1).toNanos();
     private long limitBytes = MOST_BYTES;
+    private long intervalNanos;
     private long windowBeganNanos;
     private int requests;
-    private int slow;
+    private int aboveMedianTarget;
+    private int aboveTailTarget;
 
-    /** Updates the baseline latency with a client request that ran while no recovery was active. */
-    void undisturbed(long latencyNanos) {
-        if (latencyNanos < USUAL_NANOS_MAX) {
-            usualNanos += Long.signum(latencyNanos - usualNanos) * (usualNanos / STEPS + 1);
-        }
-    }
-
-    /** Records a client request's latency, and adjusts the recovery limit at the end of each window. */
-    void add(long nowNanos, long latencyNanos, Duration delay) {
+    /** Records a client request's latency, and adjusts the pace at the end of each window. */
+    void add(long nowNanos, long latencyNanos, LatencyBaseline baseline, Duration delay) {
         if (requests++ == 0) {
             windowBeganNanos = nowNanos;
         }
-        slow += latencyNanos - 2 * usualNanos > delay.toNanos() ? 1 : 0;
+        aboveMedianTarget += latencyNanos > baseline.medianTarget(delay) ? 1 : 0;
+        aboveTailTarget += latencyNanos > baseline.tailTarget(delay) ? 1 : 0;
         if (requests >= WINDOW_REQUESTS_MIN && nowNanos - windowBeganNanos >= WINDOW_NANOS) {
-            long next = 10L * slow > requests ? limitBytes / 2 : limitBytes + 2 * LEAST_BYTES;
+            long next = 10L * aboveTailTarget > requests ? limitBytes / 2 : limitBytes + 2 * LEAST_BYTES;
             limitBytes = Math.clamp(next, LEAST_BYTES, MOST_BYTES);
+            long step = 2L * aboveMedianTarget > requests ? 2 * INTERVAL_STEP_NANOS : -INTERVAL_STEP_NANOS;
+            intervalNanos = Math.clamp(intervalNanos + step, 0, INTERVAL_NANOS_MAX);
             requests = 0;
-            slow = 0;
+            aboveMedianTarget = 0;
+            aboveTailTarget = 0;
         }
+    }
+
+    /** Returns the least time in nanoseconds from the start of one round of recovery to the start of the next. */
+    long intervalNanos() {
+        return intervalNanos;
     }
 
     /** Returns the current limit on recovery bytes in flight, above which no further object is started. */

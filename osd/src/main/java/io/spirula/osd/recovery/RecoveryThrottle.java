@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Without clients, only osd_recovery_max_active limits recovery. With clients, their latency also limits the bytes
  * being copied ({@link AdaptiveRecoveryLimit}). At the lowest limit, recovery runs in rounds of as many objects as one
  * message holds. After each round it pauses for about as long as the round took (see osd_recovery_pause_ratio). A round
- * takes longer when the sender or the receiver is busy, so the pauses grow with the load on either OSD.
+ * takes longer when the sender or the receiver is busy, so the pauses grow with the load on either OSD. While the
+ * clients' median latency is too high, recovery also runs in rounds, which start at intervals.
  */
 public final class RecoveryThrottle {
     /** A PG's recovery, as the throttle schedules it. */
@@ -53,6 +54,8 @@ public final class RecoveryThrottle {
     private final ArrayDeque<RecoveringPg> waitingPgs = new ArrayDeque<>();
     private final IdentityHashMap<RecoveringPg, Integer> counted = new IdentityHashMap<>();
     private final AdaptiveRecoveryLimit latency = new AdaptiveRecoveryLimit();
+    private final LatencyBaseline clientRequests = new LatencyBaseline();
+    private final LatencyBaseline replicaWrites = new LatencyBaseline();
     private int active;
     /** The estimated size of the objects that were started last. */
     private long objectBytes;
@@ -108,13 +111,22 @@ public final class RecoveryThrottle {
         lastClientNanos = reactor.clock().nanoTime();
     }
 
-    /** Notes the latency of a client's request, or of a primary's write on behalf of a client, that has ended now. */
+    /** Notes the latency of a client's request that has ended now. */
     public void clientAnswered(long latencyNanos) {
+        answered(clientRequests, latencyNanos);
+    }
+
+    /** Notes the latency of a primary's write on behalf of a client, which this OSD has committed now. */
+    public void primaryAnswered(long latencyNanos) {
+        answered(replicaWrites, latencyNanos);
+    }
+
+    private void answered(LatencyBaseline baseline, long latencyNanos) {
         long now = reactor.clock().nanoTime();
         if (active == 0 && now - latencyNanos - workEndedNanos >= 0) {
-            latency.undisturbed(latencyNanos);
+            baseline.add(now, latencyNanos);
         }
-        latency.add(now, latencyNanos, settings.get().clientDelay());
+        latency.add(now, latencyNanos, baseline, settings.get().clientDelay());
         schedule();
     }
 
@@ -214,10 +226,15 @@ public final class RecoveryThrottle {
 
     /** Returns whether recovery inserts pauses, because clients are slow even at the lowest recovery limit. */
     private boolean yields() {
-        return latency.limitBytes() == AdaptiveRecoveryLimit.LEAST_BYTES
-                && settings.get().pauseRatio() > 0
-                && !settings.get().sleep().isPositive()
-                && hasClients();
+        return latency.limitBytes() == AdaptiveRecoveryLimit.LEAST_BYTES && mayPause();
+    }
+
+    private boolean runsInRounds() {
+        return yields() || latency.intervalNanos() > 0 && mayPause();
+    }
+
+    private boolean mayPause() {
+        return settings.get().pauseRatio() > 0 && !settings.get().sleep().isPositive() && hasClients();
     }
 
     /** Returns how many more objects may start recovery now. */
@@ -226,7 +243,7 @@ public final class RecoveryThrottle {
         ThrottledRecoveryBatch now = round;
         if (now == null) {
             // With pauses, the next round has its own limit, and objects that are overdue do not delay it.
-            boolean isLimited = hasClients() && !yields() && objectBytes > 0;
+            boolean isLimited = hasClients() && !runsInRounds() && objectBytes > 0;
             return isLimited
                     ? (int) Math.min(slots, Math.ceilDiv(latency.limitBytes(), objectBytes) - active + overdue)
                     : slots;
@@ -244,7 +261,7 @@ public final class RecoveryThrottle {
     private void run() {
         scheduled = false;
         while (sleep == null && !waitingPgs.isEmpty() && freeSlots() > 0) {
-            ThrottledRecoveryBatch now = yields() && round == null ? beginRound() : round;
+            ThrottledRecoveryBatch now = runsInRounds() && round == null ? beginRound() : round;
             int before = active;
             RecoveringPg next = waitingPgs.removeFirst();
             long bytes = next.start(Math.min(freeSlots(), settings.get().maxSingleStart()));
@@ -278,9 +295,13 @@ public final class RecoveryThrottle {
         if (over != null) {
             over.timeout.cancel();
             round = null;
-            if (yields()) {
-                long took = reactor.clock().nanoTime() - over.beganNanos - over.settledNanos;
-                sleep(Duration.ofNanos((long) (took * settings.get().pauseRatio())));
+            if (runsInRounds()) {
+                long elapsed = reactor.clock().nanoTime() - over.beganNanos;
+                long pause = yields()
+                        ? (long) ((elapsed - over.settledNanos) * settings.get().pauseRatio())
+                        : 0;
+                boolean hasCopied = over.objectsLeft < settings.get().maxPushObjects();
+                sleep(Duration.ofNanos(hasCopied ? Math.max(pause, latency.intervalNanos() - elapsed) : pause));
             }
         }
     }

@@ -336,4 +336,37 @@ class RecoveryThrottleTest {
         millisFor(b);
         assertThat(order).containsExactly("c", "c", "a", "b", "a", "b");
     }
+
+    @Test
+    void aHigherMedianSpacesTheRoundsUntilItFallsAgain() {
+        clientsAreServed(() -> time.nanos < 5e9 || time.nanos > 40e9 ? 2 : 5);
+        pass(Duration.ofSeconds(7));
+
+        assertThat(millisFor(pg("a", 10_000, 4096)))
+                .as("the delay does not become usual")
+                .isEqualTo(999 * 30 + 10);
+        assertThat(throttle.chunk()).isEqualTo(4 << 20);
+
+        pass(Duration.ofSeconds(6));
+        assertThat(millisFor(pg("b", 100, 4096))).isEqualTo(100);
+    }
+
+    @Test
+    void aLastingRiseOfTheMedianBecomesUsual() {
+        clientsAreServed(() -> time.nanos < 5e9 ? 2 : 5);
+        pass(Duration.ofMinutes(3));
+        assertThat(millisFor(pg("a", 100, 4096))).isEqualTo(100);
+    }
+
+    @Test
+    void replicaWritesAreComparedOnlyWithEachOther() {
+        for (int i = 0; i < 1000; i++) {
+            time.nanos += 10_000_000;
+            throttle.clientAnswered(8_000_000);
+            throttle.primaryAnswered(1_000_000);
+            throttle.primaryAnswered(1_000_000);
+        }
+        clientsAreServed(() -> 8);
+        assertThat(millisFor(pg("a", 1000, 4096))).isEqualTo(1000);
+    }
 }
