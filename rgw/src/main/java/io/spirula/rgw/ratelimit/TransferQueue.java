@@ -25,18 +25,30 @@ public final class TransferQueue {
     private static final long WEIGHT_BYTES_MAX = 4 << 20;
 
     private static final Duration CLIENT_WAITS_MAX = Duration.ofMillis(100);
-    private static final Duration STORE_WAIT_MAX = Duration.ofMillis(500);
+    private static final Duration STUCK_AFTER_MIN = Duration.ofMillis(500);
     private static final Duration COUNTED_MAX = Duration.ofSeconds(5);
     /** Together with a wait for memory, this is shorter than the response timeout of the AWS SDKs. */
     private static final Duration QUEUED_MAX = Duration.ofSeconds(8);
 
     private static final Duration CHECK_PAUSE = Duration.ofMillis(25);
 
+    /** The multiple of the median wait for the store after which a transfer is stuck. */
+    private static final int STUCK_FACTOR = 4;
+
+    /** The step size of the running median: each transfer moves the estimate by 1/STEPS of its value. */
+    private static final int STEPS = 8;
+
     private final Reactor reactor;
     private final SharedBudget.Account countedBytes;
     private final Queue<Transfer> queued = new ArrayDeque<>(1);
     private final Set<Transfer> counted = new LinkedHashSet<>();
     private boolean isCheckScheduled;
+
+    /**
+     * The wait for the store after which a transfer is stuck. It follows the waits of the other transfers. With a fixed
+     * time, a store that is slow because of its load would get ever more transfers.
+     */
+    private long stuckAfterNanos = STUCK_AFTER_MIN.toNanos();
 
     /** Creates a queue that starts no transfer while the running ones have used up an account. */
     public TransferQueue(Reactor reactor, SharedBudget.Account countedBytes) {
@@ -60,6 +72,9 @@ public final class TransferQueue {
         private long waitSinceNanos;
         /** The total of the waits for the client that have ended. */
         private long clientNanos;
+
+        private long longestStoreWaitNanos;
+        private boolean isRunning;
 
         private Transfer() {}
 
@@ -91,13 +106,28 @@ public final class TransferQueue {
         /** Records whether the next step is the client's: to send more data, or to take what has been read. */
         public void waitsForClient(boolean waits) {
             long now = now();
-            clientNanos += waitsForClient ? now - waitSinceNanos : 0;
+            if (waitsForClient) {
+                clientNanos += now - waitSinceNanos;
+            } else if (isRunning) {
+                longestStoreWaitNanos = Math.max(longestStoreWaitNanos, now - waitSinceNanos);
+            }
             waitsForClient = waits;
             waitSinceNanos = now;
         }
 
         /** Makes room for other transfers. May be called more than once, and without a start. */
         public void end() {
+            if (isRunning) {
+                waitsForClient(true);
+                isRunning = false;
+                long step =
+                        Long.signum(STUCK_FACTOR * longestStoreWaitNanos - stuckAfterNanos) * stuckAfterNanos / STEPS;
+                stuckAfterNanos = Math.clamp(stuckAfterNanos + step, STUCK_AFTER_MIN.toNanos(), COUNTED_MAX.toNanos());
+            }
+            stopCounting();
+        }
+
+        private void stopCounting() {
             if (counted.remove(this)) {
                 countedBytes.add(-weightBytes);
                 startQueued();
@@ -107,13 +137,14 @@ public final class TransferQueue {
         private boolean hasStoppedCounting() {
             return hasPassed(COUNTED_MAX, sinceNanos)
                     || clientNanos + (waitsForClient ? now() - waitSinceNanos : 0) >= CLIENT_WAITS_MAX.toNanos()
-                    || hasPassed(STORE_WAIT_MAX, waitSinceNanos);
+                    || now() - waitSinceNanos >= stuckAfterNanos;
         }
     }
 
     private void count(Transfer transfer) {
         transfer.sinceNanos = now();
         transfer.waitSinceNanos = transfer.sinceNanos;
+        transfer.isRunning = true;
         counted.add(transfer);
         countedBytes.add(transfer.weightBytes);
     }
@@ -130,7 +161,7 @@ public final class TransferQueue {
     private void check() {
         List<Transfer> stopped =
                 counted.stream().filter(Transfer::hasStoppedCounting).toList();
-        stopped.forEach(Transfer::end);
+        stopped.forEach(Transfer::stopCounting);
         while (!queued.isEmpty() && hasPassed(QUEUED_MAX, queued.element().sinceNanos)) {
             Transfer late = queued.remove();
             countedBytes.record(ThrottleLedger.Effect.REFUSED);

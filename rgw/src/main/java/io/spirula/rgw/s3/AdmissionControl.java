@@ -41,9 +41,15 @@ final class AdmissionControl {
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     private static final int HEAP_PER_TRANSFERS = 16;
+
+    /**
+     * The most bytes of one user's running uploads, and of its downloads, however large the heap is. They keep a
+     * reactor busy while the store takes tens of milliseconds. More would only wait in the store, with their buffers.
+     */
+    private static final long TRANSFERS_BYTES_MAX = 32 << 20;
     /**
      * The bytes of one user's running downloads from a local store. More would gain nothing, but exhaust the buffer
-     * pool. A cluster needs many more in flight to hide its latency.
+     * pool. A cluster needs more in flight to hide its latency.
      */
     private static final long LOCAL_DOWNLOADS_BYTES = 16 << 20;
 
@@ -183,10 +189,10 @@ final class AdmissionControl {
 
     AdmissionControl(Reactor reactor, ThrottleLedger ledger, long heapBytes, boolean hasLocalStore) {
         this.reactor = reactor;
-        long downloadsBytes =
-                Math.min(heapBytes / HEAP_PER_TRANSFERS, hasLocalStore ? LOCAL_DOWNLOADS_BYTES : heapBytes);
+        long transfersBytes = Math.min(heapBytes / HEAP_PER_TRANSFERS, TRANSFERS_BYTES_MAX);
+        long downloadsBytes = hasLocalStore ? Math.min(transfersBytes, LOCAL_DOWNLOADS_BYTES) : transfersBytes;
         lanes = UserLane.factory(reactor, ledger);
-        uploads = new SharedBudget("uploads", heapBytes / HEAP_PER_TRANSFERS, SharedBudget.Rule.SEPARATE, ledger);
+        uploads = new SharedBudget("uploads", transfersBytes, SharedBudget.Rule.SEPARATE, ledger);
         downloads = new SharedBudget("downloads", downloadsBytes, SharedBudget.Rule.SEPARATE, ledger);
         documents = BufferedBody.newBudget(heapBytes, ledger);
         anonymousDocuments = documents.newAccount("anonymous");

@@ -91,7 +91,7 @@ class TransferAdmissionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 4", "false, 16"})
+    @CsvSource({"true, 4", "false, 8"})
     void aLargeHeapRunsMoreDownloadsAtOnceOnlyFromACluster(boolean hasLocalStore, int running) {
         admission = new AdmissionControl(reactor, new ThrottleLedger(reactor.clock()), 1 << 30, hasLocalStore);
         assertThat(Stream.generate(() -> download(new CompletableFuture<>())).limit(20))
@@ -149,5 +149,21 @@ class TransferAdmissionTest {
         assertThat(answers)
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
                 .hasSize(closedBodies);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 4", "5, 12"})
+    void slowTransfersLetOthersStartOnlyIfMostAreFaster(int oneSlowIn, int running) {
+        for (int i = 0; i < 20; i++) {
+            assertThat(upload("alice", LARGE)).isNotDone();
+            reactor.advance(Duration.ofMillis(i % oneSlowIn == 0 ? 1200 : 10));
+            storing.removeFirst().complete(Response.of(200));
+        }
+
+        var answers = Stream.generate(() -> upload("alice", LARGE)).limit(50).toList();
+        reactor.advance(Duration.ofMillis(1200));
+
+        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        assertThat(storing).hasSize(running);
     }
 }
