@@ -37,7 +37,8 @@ final class LatencyBaseline {
             samples++;
             lowestNanos = medianNanos;
         } else {
-            lowestNanos = Math.clamp(lowestNanos * (1 + (nowNanos - lastSampleNanos) / RISE_NANOS), 1, medianNanos + 1);
+            double risen = lowestNanos * (1 + (nowNanos - lastSampleNanos) / RISE_NANOS);
+            lowestNanos = Math.clamp(risen, 1, medianNanos + 1.0);
         }
         lastSampleNanos = nowNanos;
     }
