@@ -1,5 +1,11 @@
 package io.spirula.common.msgr;
 
+import io.spirula.common.encoding.PooledBuffer;
+import java.nio.ByteBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
+import java.util.Arrays;
+import io.spirula.common.crypto.AesGcm;
+import java.util.List;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import java.lang.invoke.MethodHandles;
@@ -15,29 +21,33 @@ import javax.crypto.spec.SecretKeySpec;
  * crypto_onwire.cc, with msgr2.1's nonce.
  */
 final class FrameCipher {
-    static final int TAG_BYTES = 16;
-    static final int BLOCK_BYTES = 16;
+    static final int TAG_BYTES = AesGcm.TAG_BYTES;
+    static final int BLOCK_BYTES = AesGcm.BLOCK_BYTES;
 
     private static final int KEY_BYTES = 16;
-    private static final int NONCE_BYTES = 12;
+    private static final int NONCE_BYTES = AesGcm.NONCE_BYTES;
+private static final byte[] PADDING = new byte[BLOCK_BYTES];
+
+/** The most bytes that are encrypted before the link gets them, while they are still in the CPU cache. */
+private static final int STEP_BYTES = 32 << 10;
+
+/** The room for the bytes that the cipher holds back, and for the tag. */
+private static final int RESERVE_BYTES = BLOCK_BYTES + TAG_BYTES;
+
+
     private static final VarHandle U64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private final Cipher cipher;
-    private final SecretKeySpec key;
-    private final int mode;
-    private final byte[] nonce;
+    private final AesGcm cipher;
+private final byte[] nonce;
     private final long firstCounter;
     private boolean firstUsed;
 
-    private FrameCipher(int mode, byte[] secret, int nonceAt) {
-        try {
-            cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK has no AES-GCM", e);
-        }
-        this.mode = mode;
-        key = new SecretKeySpec(secret, 0, KEY_BYTES, "AES");
-        nonce = java.util.Arrays.copyOfRange(secret, nonceAt, nonceAt + NONCE_BYTES);
+    /** The encrypted bytes that the link has yet to get. */
+private ByteBuffer output = ByteBuffer.allocate(0);
+
+private FrameCipher(byte[] secret, int nonceAt) {
+cipher = new AesGcm(Arrays.copyOf(secret, KEY_BYTES));
+nonce = Arrays.copyOfRange(secret, nonceAt, nonceAt + NONCE_BYTES);
         firstCounter = (long) U64.get(nonce, 4);
     }
 
@@ -46,11 +56,11 @@ final class FrameCipher {
      * side, and the nonce for frames from it.
      */
     static FrameCipher receiving(Bytes secret, boolean connecting) {
-        return new FrameCipher(Cipher.DECRYPT_MODE, checked(secret), connecting ? KEY_BYTES : KEY_BYTES + NONCE_BYTES);
+        return new FrameCipher( checked(secret), connecting ? KEY_BYTES : KEY_BYTES + NONCE_BYTES);
     }
 
     static FrameCipher sending(Bytes secret, boolean connecting) {
-        return new FrameCipher(Cipher.ENCRYPT_MODE, checked(secret), connecting ? KEY_BYTES + NONCE_BYTES : KEY_BYTES);
+        return new FrameCipher( checked(secret), connecting ? KEY_BYTES + NONCE_BYTES : KEY_BYTES);
     }
 
     private static byte[] checked(Bytes secret) {
@@ -64,24 +74,64 @@ final class FrameCipher {
         return (length + BLOCK_BYTES - 1) & -BLOCK_BYTES;
     }
 
-    /**
-     * Encrypts or decrypts one block. The authentication tag follows the encrypted bytes. Returns the number of bytes
-     * written.
-     */
-    int apply(byte[] in, int from, int length, byte[] out, int at) {
-        long counter = (long) U64.get(nonce, 4);
+    /** Writes one encrypted block: the segments, each padded with zeros, and the authentication tag. */
+void seal(Transport.ByteSink link, Bytes... segments) {
+long length = 0;
+for (Bytes segment : segments) { length += padded(segment.size()); }
+int capacity = (int) Math.min(length, STEP_BYTES) + RESERVE_BYTES;
+if (output.capacity() < capacity) { output = ByteBuffer.allocate(capacity); }
+cipher.begin(nextNonce(), length);
+for (Bytes segment : segments) {
+if (segment.size() <= STEP_BYTES) {
+encrypt(link, ByteBuffer.wrap(segment.backingArray()), segment.backingOffset(), segment.size());
+} else {
+PooledBuffer.retain(segment); // A write may close the connection, which releases its messages.
+ScatteredBytes.visit(segment, (view, from, count) -> encrypt(link, view, from, count));
+PooledBuffer.release(segment);
+}
+encrypt(link, ByteBuffer.wrap(PADDING), 0, padded(segment.size()) - segment.size());
+}
+cipher.finish(output);
+drain(link);
+}
+
+private void encrypt(Transport.ByteSink link, ByteBuffer view, int from, int length) {
+for (int at = from, end = from + length; at < end; ) {
+if (output.remaining() <= RESERVE_BYTES) { drain(link); }
+int step = Math.min(end - at, output.remaining() - RESERVE_BYTES);
+cipher.update(view.limit(at + step).position(at), output);
+at += step;
+}
+}
+
+private void drain(Transport.ByteSink link) {
+link.write(output.array(), 0, output.position());
+output.clear();
+}
+
+/**
+ * Decrypts one block in place. Its last part ends with the authentication tag, and is shortened by that.
+ *
+ * @throws MalformedInput if the block is not authentic
+ */
+void open(ByteBuffer... parts) {
+ByteBuffer last = parts[parts.length - 1];
+ByteBuffer tag = last.slice(last.limit() - TAG_BYTES, TAG_BYTES);
+last.limit(last.limit() - TAG_BYTES);
+List<ByteBuffer> block = List.of(parts);
+if (!cipher.decrypt(nextNonce(), block, tag, block)) { throw new MalformedInput("a frame that does not decrypt"); }
+}
+
+private byte[] nextNonce() {
+long counter = (long) U64.get(nonce, 4);
         if (counter == firstCounter) {
             if (firstUsed) {
                 throw new MalformedInput("the connection has used up its nonces");
             }
             firstUsed = true;
         }
-        try {
-            cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * 8, nonce));
-            U64.set(nonce, 4, counter + 1);
-            return cipher.doFinal(in, from, length, out, at);
-        } catch (GeneralSecurityException e) {
-            throw new MalformedInput("a frame that does not decrypt", e);
-        }
-    }
+        byte[] next = nonce.clone();
+U64.set(nonce, 4, counter + 1);
+return next;
+}
 }

@@ -1,5 +1,6 @@
 package io.spirula.common.msgr;
 
+import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;
 import io.spirula.common.encoding.DataBufferPool;
@@ -33,13 +34,16 @@ final class FrameReader {
         ADMISSION,
         FIRST,
         REST,
+/** The front and middle segments of a frame in secure mode whose data goes into a pooled buffer. */
+BEFORE_POOLED,
+/** The padding, the epilogue and the authentication tag of such a frame. */
+AFTER_POOLED,
         EPILOGUE,
         /** The segments after the first come from a link within this process. */
         HANDOVER
     }
 
     private final byte[] head = new byte[FrameWriter.PREAMBLE_BYTES + FrameWriter.INLINE_BYTES + FrameCipher.TAG_BYTES];
-    private final byte[] open = new byte[FrameWriter.PREAMBLE_BYTES + FrameWriter.INLINE_BYTES];
     private final byte[] scratch = new byte[SCRATCH_BYTES];
     private final byte[] tail = new byte[16];
     private final int[] lengths = new int[MAX_SEGMENTS];
@@ -127,7 +131,7 @@ final class FrameReader {
         while (true) {
             if (filling != null) {
                 source.fill(filling);
-                PooledBuffer.filled(segments[DATA_SEGMENT], filling.position());
+                if (cipher == null) { PooledBuffer.filled(segments[DATA_SEGMENT], filling.position()); }
                 if (filling.hasRemaining()) {
                     return false;
                 }
@@ -156,6 +160,8 @@ final class FrameReader {
                 case ADMISSION -> cipher == null ? afterPlainPreamble() : afterSealedPreamble();
                 case FIRST -> first();
                 case REST -> rest();
+case BEFORE_POOLED -> beforePooled();
+case AFTER_POOLED -> afterPooled();
                 case EPILOGUE -> epilogue();
                 case HANDOVER -> true;
             };
@@ -183,22 +189,18 @@ final class FrameReader {
     }
 
     private boolean preamble() {
-        byte[] block = head;
-        if (cipher != null) {
-            cipher.apply(head, 0, head.length, open, 0);
-            block = open;
-        }
-        int crc = (int) U32.get(block, FrameWriter.PREAMBLE_BYTES - FrameWriter.CRC_BYTES);
-        if (crc != FrameWriter.preambleCrc(block)) {
+        if (cipher != null) { cipher.open(ByteBuffer.wrap(head));}
+        int crc = (int) U32.get(head, FrameWriter.PREAMBLE_BYTES - FrameWriter.CRC_BYTES);
+        if (crc != FrameWriter.preambleCrc(head)) {
             throw new MalformedInput("a frame whose preamble has a wrong checksum");
         }
-        tag = block[0] & 0xff;
-        segmentCount = block[1];
-        if (segmentCount < 1 || segmentCount > MAX_SEGMENTS || block[26] != 0) {
-            throw new MalformedInput("a frame of " + segmentCount + " segments with flags " + block[26]);
+        tag = head[0] & 0xff;
+        segmentCount = head[1];
+        if (segmentCount < 1 || segmentCount > MAX_SEGMENTS || head[26] != 0) {
+            throw new MalformedInput("a frame of " + segmentCount + " segments with flags " + head[26]);
         }
         for (int i = 0; i < segmentCount; i++) {
-            lengths[i] = (int) U32.get(block, 2 + i * 6);
+            lengths[i] = (int) U32.get(head, 2 + i * 6);
         }
         checkLengths();
         segmentIndex = 1;
@@ -250,7 +252,7 @@ final class FrameReader {
             want(Stage.FIRST, beyond + FrameCipher.TAG_BYTES);
             return false;
         }
-        System.arraycopy(open, FrameWriter.PREAMBLE_BYTES, scratch, 0, lengths[0]);
+        System.arraycopy(head, FrameWriter.PREAMBLE_BYTES, scratch, 0, lengths[0]);
         segments[0] = Bytes.wrap(scratch, 0, lengths[0]);
         return segmentCount == 1 || nextSealed();
     }
@@ -263,8 +265,9 @@ final class FrameReader {
             return segmentCount == 1 || nextPlain();
         }
         byte[] joined = new byte[FrameWriter.INLINE_BYTES + wanted];
-        System.arraycopy(open, FrameWriter.PREAMBLE_BYTES, joined, 0, FrameWriter.INLINE_BYTES);
-        rx.apply(target, 0, wanted, joined, FrameWriter.INLINE_BYTES);
+        System.arraycopy(head, FrameWriter.PREAMBLE_BYTES, joined, 0, FrameWriter.INLINE_BYTES);
+        rx.open(ByteBuffer.wrap(target, 0, wanted));
+System.arraycopy(target, 0, joined, FrameWriter.INLINE_BYTES, wanted);
         segments[0] = Bytes.wrap(joined, 0, lengths[0]);
         return segmentCount == 1 || nextSealed();
     }
@@ -298,6 +301,12 @@ final class FrameReader {
      * block.
      */
     private boolean nextSealed() {
+Bytes lent = segmentCount > DATA_SEGMENT ? buffers.acquire(lengths[DATA_SEGMENT]) : null;
+if (lent != null) {
+segments[DATA_SEGMENT] = lent;
+want(Stage.BEFORE_POOLED, Math.addExact(FrameCipher.padded(lengths[1]), FrameCipher.padded(lengths[2])));
+return false;
+}
         long total = FrameCipher.BLOCK_BYTES + FrameCipher.TAG_BYTES;
         for (int i = 1; i < segmentCount; i++) {
             total += FrameCipher.padded(lengths[i]);
@@ -306,21 +315,36 @@ final class FrameReader {
         return false;
     }
 
-    private boolean rest() {
+    private boolean beforePooled() {
+segments[1] = Bytes.wrap(target); // It includes the middle segment until both are decrypted.
+filling = PooledBuffer.view(segments[DATA_SEGMENT]);
+want(Stage.AFTER_POOLED, dataPadding() + FrameCipher.BLOCK_BYTES + FrameCipher.TAG_BYTES);
+return false;
+}
+
+private boolean afterPooled() {
+byte[] before = segments[1].backingArray();
+requireNonNull(cipher).open(ByteBuffer.wrap(before), PooledBuffer.view(segments[DATA_SEGMENT]), ByteBuffer.wrap(target));
+segments[1] = Bytes.wrap(before, 0, lengths[1]);
+segments[2] = Bytes.wrap(before, FrameCipher.padded(lengths[1]), lengths[2]);
+checkLateStatus(target[dataPadding()]);
+return true;
+}
+
+private int dataPadding() { return FrameCipher.padded(lengths[DATA_SEGMENT]) - lengths[DATA_SEGMENT]; }
+
+private boolean rest() {
         FrameCipher rx = cipher;
         if (rx == null) {
             segments[segmentIndex++] = Bytes.wrap(target);
             return nextPlain();
         }
         byte[] plain = target;
-        int end = rx.apply(target, 0, wanted, plain, 0);
+        rx.open(ByteBuffer.wrap(plain));
         int at = 0;
         for (int i = 1; i < segmentCount; i++) {
             segments[i] = Bytes.wrap(plain, at, lengths[i]);
             at += FrameCipher.padded(lengths[i]);
-        }
-        if (at >= end) {
-            throw new MalformedInput("a frame without its epilogue");
         }
         checkLateStatus(plain[at]);
         return true;

@@ -28,6 +28,7 @@ final class FrameWriter {
     private static final int PREAMBLE_SEED_CHANGE = Crc32c.zeros(-1, PREAMBLE_BYTES - CRC_BYTES);
     private static final int DEFAULT_ALIGNMENT = 8;
     private static final int PAGE_ALIGNMENT = 4096;
+private static final Bytes SECURE_EPILOGUE = Bytes.wrap(new byte[] {LATE_STATUS_COMPLETE});
     /** The footer's flags COMPLETE and NOCRC. The message has no checksums of its own, because the frames have them. */
     private static final int FOOTER_FLAGS = 3;
 
@@ -35,8 +36,6 @@ final class FrameWriter {
     private final byte[] head = new byte[PREAMBLE_BYTES + INLINE_BYTES + FrameCipher.TAG_BYTES];
     private final byte[] tail = new byte[16];
     private final int[] lengths = new int[4];
-    private byte[] plain = new byte[0];
-    private byte[] sealed = new byte[256];
     private @Nullable FrameCipher cipher;
     private boolean isLocal;
 
@@ -90,7 +89,7 @@ final class FrameWriter {
             Arrays.fill(head, PREAMBLE_BYTES + MESSAGE_HEADER_BYTES, PREAMBLE_BYTES + INLINE_BYTES, (byte) 0);
             sealInline(tx);
             if (segments > 1) {
-                sealRest(tx, front, middle, data);
+                tx.seal(link, front, middle, data, SECURE_EPILOGUE);
             }
             return;
         }
@@ -161,59 +160,14 @@ final class FrameWriter {
      * preamble and the first bytes of the first segment.
      */
     private void sealInline(FrameCipher tx) {
-        int written = tx.apply(head, 0, PREAMBLE_BYTES + INLINE_BYTES, sealed, 0);
-        link.write(sealed, 0, written);
-    }
+        tx.seal(link, Bytes.wrap(head, 0, PREAMBLE_BYTES + INLINE_BYTES));
+}
 
     private void sealHead(FrameCipher tx, Bytes body) {
         Arrays.fill(head, PREAMBLE_BYTES, PREAMBLE_BYTES + INLINE_BYTES, (byte) 0);
         int inline = Math.min(INLINE_BYTES, body.size());
         body.slice(0, inline).copyTo(head, PREAMBLE_BYTES);
         sealInline(tx);
-        int rest = FrameCipher.padded(body.size()) - INLINE_BYTES;
-        if (rest > 0) {
-            ensureCapacity(rest);
-            Arrays.fill(plain, body.size() - inline, rest, (byte) 0);
-            body.slice(inline, body.size() - inline).copyTo(plain, 0);
-            link.write(sealed, 0, tx.apply(plain, 0, rest, sealed, 0));
-        }
-    }
-
-    private void sealRest(FrameCipher tx, Bytes front, Bytes middle, Bytes data) {
-        int total = FrameCipher.padded(front.size())
-                + FrameCipher.padded(middle.size())
-                + FrameCipher.padded(data.size())
-                + FrameCipher.BLOCK_BYTES;
-        ensureCapacity(total);
-        int at = pad(data, pad(middle, pad(front, 0)));
-        Arrays.fill(plain, at, total, (byte) 0);
-        plain[at] = LATE_STATUS_COMPLETE;
-        link.write(sealed, 0, tx.apply(plain, 0, total, sealed, 0));
-        if (total > KEPT_BUFFER_BYTES) {
-            plain = new byte[0];
-            sealed = new byte[256];
-        }
-    }
-
-    /**
-     * The largest buffer that is kept after use. Larger ones are released, so that an idle connection needs little
-     * memory.
-     */
-    private static final int KEPT_BUFFER_BYTES = 64 << 10;
-
-    private int pad(Bytes segment, int at) {
-        segment.copyTo(plain, at);
-        int end = at + FrameCipher.padded(segment.size());
-        Arrays.fill(plain, at + segment.size(), end, (byte) 0);
-        return end;
-    }
-
-    private void ensureCapacity(int length) {
-        if (plain.length < length) {
-            plain = new byte[length];
-        }
-        if (sealed.length < length + FrameCipher.TAG_BYTES) {
-            sealed = new byte[length + FrameCipher.TAG_BYTES];
-        }
-    }
+if (body.size() > inline) { tx.seal(link, body.slice(inline, body.size() - inline)); }
+}
 }

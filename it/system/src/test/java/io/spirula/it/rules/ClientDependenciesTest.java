@@ -53,7 +53,7 @@ class ClientDependenciesTest {
                 .distinct()
                 .toList();
         assertThat(packages).containsExactlyInAnyOrder("""
-            auth config encoding env event format maps maps.fs maps.mgr maps.mon maps.pool message message.cephfs
+            auth config crypto encoding env event format maps maps.fs maps.mgr maps.mon maps.pool message message.cephfs
             message.mgr message.mon message.op metrics monclient msgr msgr.local msgr.netty
             pg pg.stats rbd tenant types
             """.strip().split("\\s+", -1));
