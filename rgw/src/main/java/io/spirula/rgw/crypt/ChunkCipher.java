@@ -1,5 +1,7 @@
 package io.spirula.rgw.crypt;
 
+import java.util.List;
+import io.spirula.common.crypto.AesGcm;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
 import java.nio.ByteBuffer;
@@ -14,66 +16,64 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class ChunkCipher {
     static final int CHUNK_BYTES = 64 << 10;
-    private static final int TAG_BYTES = 16;
+    static final int TAG_BYTES = AesGcm.TAG_BYTES;
     static final int SEALED_BYTES = CHUNK_BYTES + TAG_BYTES;
-    private static final int NONCE_BYTES = 12;
+    
+private final AesGcm cipher;
 
-    private final SecretKeySpec key;
-    private final Cipher cipher;
-
-    /**
+/**
      * Creates the cipher for one stream.
      *
      * @param secret an AES key that no other stream uses, because the nonces are just the chunk numbers
      */
     ChunkCipher(byte[] secret) {
-        this.key = new SecretKeySpec(secret, "AES");
-        try {
-            this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JDK has it
-        }
-    }
+        cipher = new AesGcm(secret);
+}
 
-    /** Returns the encrypted length of a stream. */
+/** Returns the encrypted length of a stream. */
     public static long sealedLength(long length) {
         return length + (length + CHUNK_BYTES - 1) / CHUNK_BYTES * TAG_BYTES;
     }
 
-    /** Encrypts a chunk to {@code out}. All chunks but the last have 64 KiB. */
-    void seal(long chunk, byte[] data, int length, byte[] out, int at) {
-        try {
-            init(Cipher.ENCRYPT_MODE, chunk);
-            cipher.doFinal(data, 0, length, out, at);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // cannot fail with a valid key
-        }
-    }
+    /** Encrypts a stream of one chunk. */
+public Bytes seal(Bytes plain) {
+byte[] sealed = new byte[plain.size() + TAG_BYTES];
+seal(0, plain.asReadOnlyBuffer(), ByteBuffer.wrap(sealed));
+return Bytes.wrap(sealed);
+}
 
-    /** Decrypts consecutive chunks. Fails with a {@link StoreException} if one of them is damaged. */
-    public Bytes open(long firstChunk, Bytes sealed) {
-        int chunks = (sealed.size() + SEALED_BYTES - 1) / SEALED_BYTES;
-        byte[] out = new byte[Math.max(0, sealed.size() - chunks * TAG_BYTES)];
-        int written = 0;
-        try {
-            for (int i = 0; i < chunks; i++) {
-                int from = i * SEALED_BYTES;
-                init(Cipher.DECRYPT_MODE, firstChunk + i);
-                written += cipher.doFinal(
-                        sealed.backingArray(),
-                        sealed.backingOffset() + from,
-                        Math.min(SEALED_BYTES, sealed.size() - from),
-                        out,
-                        written);
-            }
-            return Bytes.wrap(out);
-        } catch (GeneralSecurityException e) {
-            throw new StoreException("encrypted data is damaged: " + e.getMessage());
-        }
-    }
+/** Encrypts a chunk, and appends it to {@code out}. All chunks but the last have 64 KiB. */
+void seal(long chunk, ByteBuffer plain, ByteBuffer out) {
+cipher.begin(nonce(chunk), plain.remaining());
+cipher.update(plain, out);
+cipher.finish(out);
+}
 
-    private void init(int mode, long chunk) throws GeneralSecurityException {
-        byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putLong(4, chunk).array();
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * 8, nonce));
-    }
+/**
+ * Decrypts a stream of one chunk.
+ *
+ * @throws StoreException if it is damaged
+ */
+public Bytes open(Bytes sealed) {
+byte[] plain = new byte[Math.max(0, sealed.size() - TAG_BYTES)];
+open(0, sealed.asReadOnlyBuffer(), ByteBuffer.wrap(plain));
+return Bytes.wrap(plain);
+}
+
+/**
+ * Decrypts a chunk, whose position is 0, and appends it to {@code out}.
+ *
+ * @throws StoreException if it is damaged; the contents of {@code out} must then not be used
+ */
+void open(long chunk, ByteBuffer sealed, ByteBuffer out) {
+int length = sealed.limit() - TAG_BYTES;
+if (length < 0 || !cipher.decrypt(nonce(chunk), List.of(sealed.slice(0, length)), sealed.slice(length, TAG_BYTES), List.of(out))) {
+throw new StoreException("encrypted data is damaged: chunk " + chunk + " has a wrong authentication tag");
+}
+out.position(out.position() + length);
+}
+
+private static byte[] nonce(long chunk) {
+return ByteBuffer.allocate(AesGcm.NONCE_BYTES).putLong(4, chunk).array();
+}
 }

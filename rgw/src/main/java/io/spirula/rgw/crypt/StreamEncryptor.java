@@ -1,43 +1,79 @@
 package io.spirula.rgw.crypt;
 
+import java.util.ArrayDeque;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.encoding.PooledBuffer;
+import java.nio.ByteBuffer;
+import io.spirula.common.stream.AbstractByteSource;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.stream.ByteSource;
+import io.spirula.common.encoding.ScatteredBytes;
+import java.util.concurrent.CompletableFuture;
+import java.util.Queue;
+/** Encrypts a stream. Each piece is one chunk, which is encrypted directly into the reader's buffer if it fits. */
+public final class StreamEncryptor extends AbstractByteSource {
+private static final ByteBuffer NO_SPACE = ByteBuffer.allocate(0);
 
-/** Encrypts a stream incrementally, buffering data until a cipher chunk is full. */
-public final class StreamEncryptor {
-    private final ChunkCipher cipher;
-    private final byte[] buffer = new byte[ChunkCipher.CHUNK_BYTES];
-    private int buffered;
-    private long chunk;
+private final ChunkCipher cipher;
+private final ByteSource source;
+private final ByteBuffer plain = ByteBuffer.allocate(ChunkCipher.CHUNK_BYTES);
 
-    public StreamEncryptor(ChunkCipher cipher) {
-        this.cipher = cipher;
-    }
+/** The source's last piece. It is retained while it has {@link #unread} ranges. */
+private Bytes held = Bytes.EMPTY;
+private final Queue<ByteBuffer> unread = new ArrayDeque<>();
+private long chunk;
+private boolean ended;
+private boolean closed;
 
-    /** Takes the next piece and returns all chunks that are complete, encrypted. */
-    public Bytes add(Bytes piece) {
-        byte[] out = new byte[(buffered + piece.size()) / ChunkCipher.CHUNK_BYTES * ChunkCipher.SEALED_BYTES];
-        int written = 0;
-        for (int at = 0; at < piece.size(); ) {
-            int length = Math.min(ChunkCipher.CHUNK_BYTES - buffered, piece.size() - at);
-            piece.slice(at, length).copyTo(buffer, buffered);
-            at += length;
-            buffered += length;
-            if (buffered == ChunkCipher.CHUNK_BYTES) {
-                cipher.seal(chunk++, buffer, buffered, out, written);
-                written += ChunkCipher.SEALED_BYTES;
-                buffered = 0;
-            }
-        }
-        return Bytes.wrap(out);
-    }
+public StreamEncryptor(ChunkCipher cipher, ByteSource source) {
+this.cipher = cipher;
+this.source = source;
+}
 
-    /** Returns the last chunk, encrypted, or nothing if there is none. */
-    public Bytes finish() {
-        byte[] out = new byte[(int) ChunkCipher.sealedLength(buffered)];
-        if (buffered > 0) {
-            cipher.seal(chunk++, buffer, buffered, out, 0);
-            buffered = 0;
-        }
-        return Bytes.wrap(out);
-    }
+@Override protected CompletableFuture<Bytes> read() { return readInto(NO_SPACE); }
+
+@Override protected CompletableFuture<Bytes> readInto(ByteBuffer space) {
+return AsyncLoop.whileTrue(this::fill).thenApply(x -> seal(space));
+}
+
+/** Adds bytes to the current chunk, and returns whether more may fit. */
+private CompletableFuture<Boolean> fill() {
+if (closed) { return CompletableFuture.failedFuture(new IllegalStateException("the stream was closed before its end")); }
+while (plain.hasRemaining() && !unread.isEmpty()) {
+ByteBuffer range = unread.element();
+int count = Math.min(plain.remaining(), range.remaining());
+plain.put(range.slice(range.position(), count));
+if (!range.position(range.position() + count).hasRemaining()) { unread.remove(); }
+}
+if (unread.isEmpty()) { release(); }
+if (ended || !plain.hasRemaining()) { return CompletableFuture.completedFuture(false); }
+return source.nextInto(plain.slice()).thenApply(piece -> {
+ended = piece.isEmpty();
+held = piece;
+PooledBuffer.retain(piece);
+ScatteredBytes.visit(piece, (view, from, length) -> unread.add(view.slice(from, length)));
+return true;
+});
+}
+
+private Bytes seal(ByteBuffer space) {
+int length = (int) ChunkCipher.sealedLength(plain.position());
+if (length == 0) { return Bytes.EMPTY; }
+ByteBuffer out = length <= space.remaining() ? space.slice(space.position(), length) : ByteBuffer.allocate(length);
+cipher.seal(chunk++, plain.flip(), out);
+plain.clear();
+return ByteSource.viewOf(out.flip());
+}
+
+private void release() {
+unread.clear();
+PooledBuffer.release(held);
+held = Bytes.EMPTY;
+}
+
+@Override public void close() {
+closed = true;
+release();
+source.close();
+}
 }

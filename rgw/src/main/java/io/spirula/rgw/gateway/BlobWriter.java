@@ -81,7 +81,7 @@ final class BlobWriter {
     private final Bytes key;
     private final String place;
     private final ByteSource source;
-    private final @Nullable StreamEncryptor encryptor;
+    private final boolean encrypts;
     private final RunningChecksum md5 = ChecksumAlgorithm.MD5.start();
     /** Completes when all data received so far has been added to {@link #md5}. */
     private CompletableFuture<Void> digested = CompletableFuture.allOf();
@@ -108,16 +108,22 @@ final class BlobWriter {
             Bytes key,
             String storageClass,
             ByteSource source,
-            @Nullable StreamEncryptor encryptor) {
-        this.encryptor = encryptor;
+            @Nullable ChunkCipher cipher) {
+        this.encrypts = cipher != null;
         this.store = store;
         this.table = table;
         this.names = names;
         this.bucketId = bucketId;
         this.key = key;
         this.place = store.placement().place(storageClass);
-        this.source = source;
-    }
+        this.source = cipher == null ? source : new StreamEncryptor(cipher, source.through(next -> next.thenApply(this::observePlaintext)));
+}
+
+private Bytes observePlaintext(Bytes data) {
+md5.update(data);
+size += data.size();
+return data;
+}
 
     /** Makes {@link #write} pass on a blob as soon as it has been received. A single piece is not even sent. */
     void deferDurability() {
@@ -201,7 +207,7 @@ final class BlobWriter {
 
     /** Returns the number of bytes that are stored for a stream of this length. */
     private long stored(long length) {
-        return encryptor == null ? length : ChunkCipher.sealedLength(length);
+        return encrypts ? ChunkCipher.sealedLength(length) : length;
     }
 
     private CompletableFuture<WriteResult> writeBlob(long expectedLength) {
@@ -351,7 +357,7 @@ final class BlobWriter {
      * has already been hashed.
      */
     private CompletableFuture<Void> digest(Bytes complete) {
-        if (encryptor == null) {
+        if (!encrypts) {
             WorkerPool workers = complete.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();
             digested = BufferRetention.during(
                     complete, () -> digested.thenCompose(x -> workers.run(() -> md5.update(complete))));
@@ -408,15 +414,11 @@ final class BlobWriter {
             if (piece.size() == limit && !(peeks && rest.isEmpty()) || ended) {
                 return CompletableFuture.completedFuture(false);
             }
-            return (encryptor == null && piece.size() < limit ? source.nextInto(piece.space()) : source.next())
-                    .thenApply(data -> {
-                        ended = data.isEmpty();
-                        if (encryptor != null) {
-                            md5.update(data);
-                        }
-                        size += data.size();
-                        rest = encryptor == null ? data : ended ? encryptor.finish() : encryptor.add(data);
-                        return true;
+            return (piece.size() < limit ? source.nextInto(piece.space()) : source.next()).thenApply(data -> {
+ended = data.isEmpty();
+if (!encrypts) { size += data.size(); }
+rest = data;
+return true;
                     });
         });
     }

@@ -9,7 +9,7 @@ import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.backtrace.BacktraceKeepingTable;
 import io.spirula.rgw.backtrace.ProvisionalUpload;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.crypt.StreamEncryptor;
+import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
@@ -147,10 +147,10 @@ public final class BucketObjects {
             Consumer<@Nullable ObjectVersion> condition,
             boolean yields) {
         DataKey dataKey = draft.key();
-        StreamEncryptor encryptor = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(""));
+        ChunkCipher cipher = dataKey == null ? null : dataKey.cipher("");
         long length = draft.expectedLength();
         return counted(1, length, upload -> {
-            BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), encryptor);
+            BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), cipher);
             if (origin == null
                     && store.driver().repair().isPresent()
                     && store.driver().format().includes(StoreFormat.V0_2)) {
@@ -223,9 +223,9 @@ public final class BucketObjects {
         store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
     }
 
-    BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable StreamEncryptor encryptor) {
+    BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable ChunkCipher cipher) {
         requireSpace(storageClass);
-        return new BlobWriter(store, index.table(), index.names(), bucket.id(), key, storageClass, body, encryptor);
+        return new BlobWriter(store, index.table(), index.names(), bucket.id(), key, storageClass, body, cipher);
     }
 
     private CompletableFuture<ObjectVersion> insert(

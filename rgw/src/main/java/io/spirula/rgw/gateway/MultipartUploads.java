@@ -9,7 +9,7 @@ import io.spirula.common.stream.AttemptOutcome;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.crypt.StreamEncryptor;
+import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -118,7 +118,7 @@ public final class MultipartUploads {
             @Nullable DataKey dataKey,
             Function<String, Map<String, String>> checksums) {
         String salt = names.unique();
-        StreamEncryptor encryptor = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(salt));
+        ChunkCipher cipher = dataKey == null ? null : dataKey.cipher(salt);
         Function<BlobWriter.WriteResult, CompletableFuture<UploadedPart>> use = data -> {
             BlobRef blob = requireNonNull(data.blob());
             UploadedPart part = new UploadedPart(
@@ -128,7 +128,7 @@ public final class MultipartUploads {
         return objects.counted(
                 0,
                 expectedLength,
-                counted -> objects.writer(key, upload.storageClass(), counted.limit(body), encryptor)
+                counted -> objects.writer(key, upload.storageClass(), counted.limit(body), cipher)
                         .write(expectedLength, -1, use));
     }
 

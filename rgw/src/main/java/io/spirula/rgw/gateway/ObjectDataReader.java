@@ -1,5 +1,6 @@
 package io.spirula.rgw.gateway;
 
+import io.spirula.common.encoding.DataBufferPool;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
@@ -36,7 +37,7 @@ record ObjectDataReader(ObjectDataContext store, BucketIndex index, ActiveDownlo
                         ? new BlobReader(store, blob, from, length)
                         : new DecryptedRange(
                                 dataKey.cipher(""),
-                                (sealedFrom, size) -> new BlobReader(store, blob, sealedFrom, size),
+                                store.driver().buffers(), (sealedFrom, size) -> new BlobReader(store, blob, sealedFrom, size),
                                 version.size(),
                                 from,
                                 length);
@@ -87,7 +88,7 @@ record ObjectDataReader(ObjectDataContext store, BucketIndex index, ActiveDownlo
                 ? ByteSource.of(data.slice((int) from, (int) length))
                 : new DecryptedRange(
                         dataKey.cipher(""),
-                        (sealedFrom, size) -> ByteSource.of(data.slice((int) sealedFrom, (int) size)),
+                        DataBufferPool.NONE, (sealedFrom, size) -> ByteSource.of(data.slice((int) sealedFrom, (int) size)),
                         version.size(),
                         from,
                         length);

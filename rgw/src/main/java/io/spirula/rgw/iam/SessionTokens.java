@@ -27,9 +27,7 @@ public record SessionTokens(GatewayStorageLayer gateway) {
         S3Error.PACKED_POLICY_TOO_LARGE.throwIf(plain.size() > MAX_BYTES);
         Bytes salt = Bytes.ofHex(gateway.uniqueName());
         return gateway.masterKey().thenApply(key -> {
-            StreamEncryptor sealer = new StreamEncryptor(key.cipher(PURPOSE + salt.hex()));
-            sealer.add(plain); // less than a chunk
-            Bytes token = Bytes.concat(List.of(salt, sealer.finish()));
+            Bytes token = Bytes.concat(List.of(salt, key.cipher(PURPOSE + salt.hex()).seal(plain)));
             return Base64.getEncoder().encodeToString(token.toArray());
         });
     }
@@ -49,7 +47,7 @@ public record SessionTokens(GatewayStorageLayer gateway) {
             int length = bytes.size() - SALT_BYTES;
             if (length > TAG_BYTES && length <= MAX_BYTES + TAG_BYTES) {
                 String salt = bytes.slice(0, SALT_BYTES).hex();
-                Bytes plain = key.cipher(PURPOSE + salt).open(0, bytes.slice(SALT_BYTES, length));
+                Bytes plain = key.cipher(PURPOSE + salt).open( bytes.slice(SALT_BYTES, length));
                 return IamJson.parse(plain.utf8(), StsSession.class);
             }
         } catch (StoreException | IllegalArgumentException e) {

@@ -12,7 +12,7 @@ import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.crypt.StreamEncryptor;
+import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.SlowStore;
@@ -113,7 +113,7 @@ class StreamBuffersTest {
         assertThat(memory.upload(PIECE, 10).pieceBytes()).isEqualTo(PIECE);
     }
 
-    private static BlobWriter writer(ObjectDataContext store, Bytes data, @Nullable StreamEncryptor encryptor) {
+    private static BlobWriter writer(ObjectDataContext store, Bytes data, @Nullable ChunkCipher cipher) {
         store.driver().createTable("bucket").join();
         return new BlobWriter(
                 store,
@@ -123,12 +123,12 @@ class StreamBuffersTest {
                 Bytes.of("key"),
                 "STANDARD",
                 ByteSource.of(data),
-                encryptor);
+                cipher);
     }
 
     private static CompletableFuture<BlobRef> write(
-            ObjectDataContext store, Bytes data, @Nullable StreamEncryptor encryptor) {
-        return writer(store, data, encryptor)
+            ObjectDataContext store, Bytes data, @Nullable ChunkCipher cipher) {
+        return writer(store, data, cipher)
                 .write(data.size(), 0, written -> CompletableFuture.completedFuture(requireNonNull(written.blob())));
     }
 
@@ -156,7 +156,7 @@ class StreamBuffersTest {
                 new BackgroundTasks(new FixedClock()));
         DataKey key = new DataKey(random(DataKey.BYTES));
         Bytes data = random(100_000);
-        BlobRef blob = write(store, data, new StreamEncryptor(key.cipher(""))).join();
+        BlobRef blob = write(store, data, key.cipher("")).join();
         UploadedPart part = new UploadedPart(1, blob, data.size(), "", "", Instant.EPOCH, Map.of());
 
         ByteSource parts = new MultipartDecryptingSource(store, Collections.nCopies(5, part), key, 0, 5L * data.size());
