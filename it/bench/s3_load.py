@@ -66,6 +66,16 @@ class S3Client:
     def create_bucket(self, bucket=BUCKET):
         ask(self.connect(), "PUT", self.presign("PUT", "", bucket))
 
+    def encrypt_by_default(self):
+        """Turns SSE-S3 on for the new objects of `BUCKET`."""
+        body = "AES256"
+        for name in "SSEAlgorithm", "ApplyServerSideEncryptionByDefault", "Rule", "ServerSideEncryptionConfiguration":
+            body = f"<{name}>{body}</{name}>"
+        connection = self.connect()
+        ask(connection, "PUT", self.presign("PUT", "", encryption=""), body)
+        connection.request("PUT", self.presign("PUT", "encrypted"), "x")
+        expect(connection.getresponse().getheader("x-amz-server-side-encryption"), "a new object is not encrypted")
+
     def fill(self, keys, size, connections, bucket=BUCKET):
         """Writes an object of `size` bytes for each of the keys."""
         left, lock, noise = iter(keys), threading.Lock(), memoryview(os.urandom(size + NOISE_BYTES))
