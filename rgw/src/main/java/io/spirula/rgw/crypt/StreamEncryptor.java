@@ -1,79 +1,97 @@
 package io.spirula.rgw.crypt;
 
-import java.util.ArrayDeque;
-import io.spirula.common.stream.AsyncLoop;
-import io.spirula.common.encoding.PooledBuffer;
-import java.nio.ByteBuffer;
-import io.spirula.common.stream.AbstractByteSource;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.stream.ByteSource;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.encoding.ScatteredBytes;
-import java.util.concurrent.CompletableFuture;
+import io.spirula.common.stream.AbstractByteSource;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.ByteSource;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
 /** Encrypts a stream. Each piece is one chunk, which is encrypted directly into the reader's buffer if it fits. */
 public final class StreamEncryptor extends AbstractByteSource {
-private static final ByteBuffer NO_SPACE = ByteBuffer.allocate(0);
+    private static final ByteBuffer NO_SPACE = ByteBuffer.allocate(0);
 
-private final ChunkCipher cipher;
-private final ByteSource source;
-private final ByteBuffer plain = ByteBuffer.allocate(ChunkCipher.CHUNK_BYTES);
+    private final ChunkCipher cipher;
+    private final ByteSource source;
+    private final ByteBuffer plain = ByteBuffer.allocate(ChunkCipher.CHUNK_BYTES);
 
-/** The source's last piece. It is retained while it has {@link #unread} ranges. */
-private Bytes held = Bytes.EMPTY;
-private final Queue<ByteBuffer> unread = new ArrayDeque<>();
-private long chunk;
-private boolean ended;
-private boolean closed;
+    /** The source's last piece. It is retained while it has {@link #unread} ranges. */
+    private Bytes held = Bytes.EMPTY;
 
-public StreamEncryptor(ChunkCipher cipher, ByteSource source) {
-this.cipher = cipher;
-this.source = source;
-}
+    private final Queue<ByteBuffer> unread = new ArrayDeque<>();
+    private long chunk;
+    private boolean ended;
+    private boolean closed;
 
-@Override protected CompletableFuture<Bytes> read() { return readInto(NO_SPACE); }
+    public StreamEncryptor(ChunkCipher cipher, ByteSource source) {
+        this.cipher = cipher;
+        this.source = source;
+    }
 
-@Override protected CompletableFuture<Bytes> readInto(ByteBuffer space) {
-return AsyncLoop.whileTrue(this::fill).thenApply(x -> seal(space));
-}
+    @Override
+    protected CompletableFuture<Bytes> read() {
+        return readInto(NO_SPACE);
+    }
 
-/** Adds bytes to the current chunk, and returns whether more may fit. */
-private CompletableFuture<Boolean> fill() {
-if (closed) { return CompletableFuture.failedFuture(new IllegalStateException("the stream was closed before its end")); }
-while (plain.hasRemaining() && !unread.isEmpty()) {
-ByteBuffer range = unread.element();
-int count = Math.min(plain.remaining(), range.remaining());
-plain.put(range.slice(range.position(), count));
-if (!range.position(range.position() + count).hasRemaining()) { unread.remove(); }
-}
-if (unread.isEmpty()) { release(); }
-if (ended || !plain.hasRemaining()) { return CompletableFuture.completedFuture(false); }
-return source.nextInto(plain.slice()).thenApply(piece -> {
-ended = piece.isEmpty();
-held = piece;
-PooledBuffer.retain(piece);
-ScatteredBytes.visit(piece, (view, from, length) -> unread.add(view.slice(from, length)));
-return true;
-});
-}
+    @Override
+    protected CompletableFuture<Bytes> readInto(ByteBuffer space) {
+        return AsyncLoop.whileTrue(this::fill).thenApply(x -> seal(space));
+    }
 
-private Bytes seal(ByteBuffer space) {
-int length = (int) ChunkCipher.sealedLength(plain.position());
-if (length == 0) { return Bytes.EMPTY; }
-ByteBuffer out = length <= space.remaining() ? space.slice(space.position(), length) : ByteBuffer.allocate(length);
-cipher.seal(chunk++, plain.flip(), out);
-plain.clear();
-return ByteSource.viewOf(out.flip());
-}
+    /** Adds bytes to the current chunk, and returns whether more may fit. */
+    private CompletableFuture<Boolean> fill() {
+        if (closed) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the stream was closed before its end"));
+        }
+        while (plain.hasRemaining() && !unread.isEmpty()) {
+            ByteBuffer range = unread.element();
+            int count = Math.min(plain.remaining(), range.remaining());
+            plain.put(range.slice(range.position(), count));
+            if (!range.position(range.position() + count).hasRemaining()) {
+                unread.remove();
+            }
+        }
+        if (unread.isEmpty()) {
+            release();
+        }
+        if (ended || !plain.hasRemaining()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return source.nextInto(plain.slice()).thenApply(piece -> {
+            ended = piece.isEmpty();
+            held = piece;
+            PooledBuffer.retain(piece);
+            ScatteredBytes.visit(piece, (view, from, length) -> unread.add(view.slice(from, length)));
+            return true;
+        });
+    }
 
-private void release() {
-unread.clear();
-PooledBuffer.release(held);
-held = Bytes.EMPTY;
-}
+    private Bytes seal(ByteBuffer space) {
+        int length = (int) ChunkCipher.sealedLength(plain.position());
+        if (length == 0) {
+            return Bytes.EMPTY;
+        }
+        ByteBuffer out =
+                length <= space.remaining() ? space.slice(space.position(), length) : ByteBuffer.allocate(length);
+        cipher.seal(chunk++, plain.flip(), out);
+        plain.clear();
+        return ByteSource.viewOf(out.flip());
+    }
 
-@Override public void close() {
-closed = true;
-release();
-source.close();
-}
+    private void release() {
+        unread.clear();
+        PooledBuffer.release(held);
+        held = Bytes.EMPTY;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        release();
+        source.close();
+    }
 }

@@ -116,14 +116,16 @@ final class BlobWriter {
         this.bucketId = bucketId;
         this.key = key;
         this.place = store.placement().place(storageClass);
-        this.source = cipher == null ? source : new StreamEncryptor(cipher, source.through(next -> next.thenApply(this::observePlaintext)));
-}
+        this.source = cipher == null
+                ? source
+                : new StreamEncryptor(cipher, source.through(next -> next.thenApply(this::observePlaintext)));
+    }
 
-private Bytes observePlaintext(Bytes data) {
-md5.update(data);
-size += data.size();
-return data;
-}
+    private Bytes observePlaintext(Bytes data) {
+        md5.update(data);
+        size += data.size();
+        return data;
+    }
 
     /** Makes {@link #write} pass on a blob as soon as it has been received. A single piece is not even sent. */
     void deferDurability() {
@@ -415,11 +417,13 @@ return data;
                 return CompletableFuture.completedFuture(false);
             }
             return (piece.size() < limit ? source.nextInto(piece.space()) : source.next()).thenApply(data -> {
-ended = data.isEmpty();
-if (!encrypts) { size += data.size(); }
-rest = data;
-return true;
-                    });
+                ended = data.isEmpty();
+                if (!encrypts) {
+                    size += data.size();
+                }
+                rest = data;
+                return true;
+            });
         });
     }
 }

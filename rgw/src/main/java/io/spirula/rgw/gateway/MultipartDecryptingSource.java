@@ -67,7 +67,8 @@ final class MultipartDecryptingSource implements ByteSource {
                 left -= length;
                 return new DecryptedRange(
                         dataKey.cipher(part.salt()),
-                        store.driver().buffers(), (sealedFrom, size) -> new BlobReader(store, List.of(part.blob()), sealedFrom, size),
+                        store.driver().buffers(),
+                        (sealedFrom, size) -> new BlobReader(store, List.of(part.blob()), sealedFrom, size),
                         part.size(),
                         from,
                         length);

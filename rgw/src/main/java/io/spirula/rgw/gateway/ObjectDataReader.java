@@ -1,9 +1,9 @@
 package io.spirula.rgw.gateway;
 
-import io.spirula.common.encoding.DataBufferPool;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.rgw.crypt.DataKey;
@@ -37,7 +37,8 @@ record ObjectDataReader(ObjectDataContext store, BucketIndex index, ActiveDownlo
                         ? new BlobReader(store, blob, from, length)
                         : new DecryptedRange(
                                 dataKey.cipher(""),
-                                store.driver().buffers(), (sealedFrom, size) -> new BlobReader(store, blob, sealedFrom, size),
+                                store.driver().buffers(),
+                                (sealedFrom, size) -> new BlobReader(store, blob, sealedFrom, size),
                                 version.size(),
                                 from,
                                 length);
@@ -88,7 +89,8 @@ record ObjectDataReader(ObjectDataContext store, BucketIndex index, ActiveDownlo
                 ? ByteSource.of(data.slice((int) from, (int) length))
                 : new DecryptedRange(
                         dataKey.cipher(""),
-                        DataBufferPool.NONE, (sealedFrom, size) -> ByteSource.of(data.slice((int) sealedFrom, (int) size)),
+                        DataBufferPool.NONE,
+                        (sealedFrom, size) -> ByteSource.of(data.slice((int) sealedFrom, (int) size)),
                         version.size(),
                         from,
                         length);

@@ -2,7 +2,6 @@ package io.spirula.rgw.iam;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
-import io.spirula.rgw.crypt.StreamEncryptor;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.StoreException;
@@ -27,7 +26,8 @@ public record SessionTokens(GatewayStorageLayer gateway) {
         S3Error.PACKED_POLICY_TOO_LARGE.throwIf(plain.size() > MAX_BYTES);
         Bytes salt = Bytes.ofHex(gateway.uniqueName());
         return gateway.masterKey().thenApply(key -> {
-            Bytes token = Bytes.concat(List.of(salt, key.cipher(PURPOSE + salt.hex()).seal(plain)));
+            Bytes token =
+                    Bytes.concat(List.of(salt, key.cipher(PURPOSE + salt.hex()).seal(plain)));
             return Base64.getEncoder().encodeToString(token.toArray());
         });
     }
@@ -47,7 +47,7 @@ public record SessionTokens(GatewayStorageLayer gateway) {
             int length = bytes.size() - SALT_BYTES;
             if (length > TAG_BYTES && length <= MAX_BYTES + TAG_BYTES) {
                 String salt = bytes.slice(0, SALT_BYTES).hex();
-                Bytes plain = key.cipher(PURPOSE + salt).open( bytes.slice(SALT_BYTES, length));
+                Bytes plain = key.cipher(PURPOSE + salt).open(bytes.slice(SALT_BYTES, length));
                 return IamJson.parse(plain.utf8(), StsSession.class);
             }
         } catch (StoreException | IllegalArgumentException e) {

@@ -1,27 +1,27 @@
 package io.spirula.rgw.crypt;
 
-import io.spirula.common.encoding.ScatteredBytes;
-import java.nio.ByteBuffer;
-import io.spirula.common.encoding.PooledBuffer;
-import io.spirula.common.stream.ByteAccumulator;
-import java.util.concurrent.atomic.AtomicInteger;
-import javax.crypto.spec.SecretKeySpec;
-import javax.crypto.spec.GCMParameterSpec;
-import io.spirula.common.encoding.DataBufferPool;
-import javax.crypto.Cipher;
-import java.security.GeneralSecurityException;
-import io.spirula.common.aws.Hmac;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
+import io.spirula.common.stream.ByteAccumulator;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.store.StoreException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,13 +40,15 @@ class DecryptedRangeTest {
 
     /** Encrypts data that arrives in pieces of odd sizes. */
     private Bytes seal(Bytes data) {
-        return ByteAccumulator.all(new StreamEncryptor(key.cipher("salt"), pieces(data)), size -> {}).join();
-}
+        return ByteAccumulator.all(new StreamEncryptor(key.cipher("salt"), pieces(data)), size -> {})
+                .join();
+    }
 
-/** Decrypts a range of data that arrives in pieces of odd sizes. */
+    /** Decrypts a range of data that arrives in pieces of odd sizes. */
     private Bytes open(Bytes sealed, String salt, long size, long from, long length) {
         DecryptedRange range = new DecryptedRange(
-                key.cipher(salt), DataBufferPool.NONE,
+                key.cipher(salt),
+                DataBufferPool.NONE,
                 (sealedFrom, sealedLength) -> pieces(sealed.slice((int) sealedFrom, (int) sealedLength)),
                 size,
                 from,
@@ -110,37 +112,57 @@ class DecryptedRangeTest {
         assertThat(key.unwrap(wrapped)).isNull();
     }
 
-/** Copies bytes to a buffer outside the heap, which is overwritten when it is released. */
-private static Bytes pooled(Bytes data, AtomicInteger releases) {
-ByteBuffer buffer = ByteBuffer.allocateDirect(data.size()).put(0, data.toArray());
-return PooledBuffer.wrap(buffer, null, () -> { buffer.put(0, new byte[data.size()]); releases.incrementAndGet(); });
-}
+    /** Copies bytes to a buffer outside the heap, which is overwritten when it is released. */
+    private static Bytes pooled(Bytes data, AtomicInteger releases) {
+        ByteBuffer buffer = ByteBuffer.allocateDirect(data.size()).put(0, data.toArray());
+        return PooledBuffer.wrap(buffer, null, () -> {
+            buffer.put(0, new byte[data.size()]);
+            releases.incrementAndGet();
+        });
+    }
 
-@Test void pooledDataStaysOffTheHeapAndIsReleased() {
-AtomicInteger releases = new AtomicInteger();
-Bytes data = random(2 * CHUNK + 5);
-ByteSource encryptor = new StreamEncryptor(key.cipher("salt"), ByteSource.of(pooled(data, releases)));
-ByteBuffer space = ByteBuffer.allocate((int) ChunkCipher.sealedLength(data.size()));
-for (int chunk = 0; chunk < 3; chunk++) {
-assertThat(releases).hasValue(0);
-space.position(space.position() + encryptor.nextInto(space).join().size());
-}
-assertThat(releases).hasValue(1);
-Bytes sealed = Bytes.wrap(space.array());
-int withinTag = CHUNK + 7;
-Bytes scattered = ScatteredBytes.join(List.of(pooled(sealed.slice(0, withinTag), releases), pooled(sealed.slice(withinTag, sealed.size() - withinTag), releases)));
+    @Test
+    void pooledDataStaysOffTheHeapAndIsReleased() {
+        AtomicInteger releases = new AtomicInteger();
+        Bytes data = random(2 * CHUNK + 5);
+        ByteSource encryptor = new StreamEncryptor(key.cipher("salt"), ByteSource.of(pooled(data, releases)));
+        ByteBuffer space = ByteBuffer.allocate((int) ChunkCipher.sealedLength(data.size()));
+        for (int chunk = 0; chunk < 3; chunk++) {
+            assertThat(releases).hasValue(0);
+            space.position(space.position() + encryptor.nextInto(space).join().size());
+        }
+        assertThat(releases).hasValue(1);
+        Bytes sealed = Bytes.wrap(space.array());
+        int withinTag = CHUNK + 7;
+        Bytes scattered = ScatteredBytes.join(List.of(
+                pooled(sealed.slice(0, withinTag), releases),
+                pooled(sealed.slice(withinTag, sealed.size() - withinTag), releases)));
 
-Bytes plain = new DecryptedRange(key.cipher("salt"), DataBufferPool.of(16 << 20), (from, length) -> ByteSource.of(scattered), data.size(), 0, data.size()).next().join();
+        Bytes plain = new DecryptedRange(
+                        key.cipher("salt"),
+                        DataBufferPool.of(16 << 20),
+                        (from, length) -> ByteSource.of(scattered),
+                        data.size(),
+                        0,
+                        data.size())
+                .next()
+                .join();
 
-assertThat(releases).hasValue(3);
-assertThat(PooledBuffer.view(plain).isDirect()).isTrue();
-assertThat(plain).isEqualTo(data);
-}
+        assertThat(releases).hasValue(3);
+        assertThat(PooledBuffer.view(plain).isDirect()).isTrue();
+        assertThat(plain).isEqualTo(data);
+    }
 
-@Test void theStoredFormatIsAesGcmWithTheChunkNumberAsNonce() throws GeneralSecurityException {
-Bytes data = random(CHUNK + 5);
-Cipher jdk = Cipher.getInstance("AES/GCM/NoPadding");
-jdk.init(Cipher.DECRYPT_MODE, new SecretKeySpec(Hmac.sha256(new byte[DataKey.BYTES], "salt"), "AES"), new GCMParameterSpec(128, Bytes.ofHex("000000000000000000000001").toArray()));
-assertThat(jdk.doFinal(seal(data).slice(CHUNK + 16, 5 + 16).toArray())).isEqualTo(data.slice(CHUNK, 5).toArray());
-}
+    @Test
+    void theStoredFormatIsAesGcmWithTheChunkNumberAsNonce() throws GeneralSecurityException {
+        Bytes data = random(CHUNK + 5);
+        Cipher jdk = Cipher.getInstance("AES/GCM/NoPadding");
+        jdk.init(
+                Cipher.DECRYPT_MODE,
+                new SecretKeySpec(Hmac.sha256(new byte[DataKey.BYTES], "salt"), "AES"),
+                new GCMParameterSpec(
+                        128, Bytes.ofHex("000000000000000000000001").toArray()));
+        assertThat(jdk.doFinal(seal(data).slice(CHUNK + 16, 5 + 16).toArray()))
+                .isEqualTo(data.slice(CHUNK, 5).toArray());
+    }
 }

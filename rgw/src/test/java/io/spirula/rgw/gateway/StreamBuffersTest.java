@@ -11,8 +11,8 @@ import io.spirula.common.tenant.ThrottleLedger;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.RunningChecksum;
-import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.ChunkCipher;
+import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.SlowStore;
@@ -126,8 +126,7 @@ class StreamBuffersTest {
                 cipher);
     }
 
-    private static CompletableFuture<BlobRef> write(
-            ObjectDataContext store, Bytes data, @Nullable ChunkCipher cipher) {
+    private static CompletableFuture<BlobRef> write(ObjectDataContext store, Bytes data, @Nullable ChunkCipher cipher) {
         return writer(store, data, cipher)
                 .write(data.size(), 0, written -> CompletableFuture.completedFuture(requireNonNull(written.blob())));
     }

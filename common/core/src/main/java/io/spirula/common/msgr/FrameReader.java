@@ -1,6 +1,7 @@
 package io.spirula.common.msgr;
 
 import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;
 import io.spirula.common.encoding.DataBufferPool;
@@ -34,10 +35,10 @@ final class FrameReader {
         ADMISSION,
         FIRST,
         REST,
-/** The front and middle segments of a frame in secure mode whose data goes into a pooled buffer. */
-BEFORE_POOLED,
-/** The padding, the epilogue and the authentication tag of such a frame. */
-AFTER_POOLED,
+        /** The front and middle segments of a frame in secure mode whose data goes into a pooled buffer. */
+        BEFORE_POOLED,
+        /** The padding, the epilogue and the authentication tag of such a frame. */
+        AFTER_POOLED,
         EPILOGUE,
         /** The segments after the first come from a link within this process. */
         HANDOVER
@@ -131,7 +132,9 @@ AFTER_POOLED,
         while (true) {
             if (filling != null) {
                 source.fill(filling);
-                if (cipher == null) { PooledBuffer.filled(segments[DATA_SEGMENT], filling.position()); }
+                if (cipher == null) {
+                    PooledBuffer.filled(segments[DATA_SEGMENT], filling.position());
+                }
                 if (filling.hasRemaining()) {
                     return false;
                 }
@@ -160,8 +163,8 @@ AFTER_POOLED,
                 case ADMISSION -> cipher == null ? afterPlainPreamble() : afterSealedPreamble();
                 case FIRST -> first();
                 case REST -> rest();
-case BEFORE_POOLED -> beforePooled();
-case AFTER_POOLED -> afterPooled();
+                case BEFORE_POOLED -> beforePooled();
+                case AFTER_POOLED -> afterPooled();
                 case EPILOGUE -> epilogue();
                 case HANDOVER -> true;
             };
@@ -189,7 +192,9 @@ case AFTER_POOLED -> afterPooled();
     }
 
     private boolean preamble() {
-        if (cipher != null) { cipher.open(ByteBuffer.wrap(head));}
+        if (cipher != null) {
+            cipher.open(ByteBuffer.wrap(head));
+        }
         int crc = (int) U32.get(head, FrameWriter.PREAMBLE_BYTES - FrameWriter.CRC_BYTES);
         if (crc != FrameWriter.preambleCrc(head)) {
             throw new MalformedInput("a frame whose preamble has a wrong checksum");
@@ -267,7 +272,7 @@ case AFTER_POOLED -> afterPooled();
         byte[] joined = new byte[FrameWriter.INLINE_BYTES + wanted];
         System.arraycopy(head, FrameWriter.PREAMBLE_BYTES, joined, 0, FrameWriter.INLINE_BYTES);
         rx.open(ByteBuffer.wrap(target, 0, wanted));
-System.arraycopy(target, 0, joined, FrameWriter.INLINE_BYTES, wanted);
+        System.arraycopy(target, 0, joined, FrameWriter.INLINE_BYTES, wanted);
         segments[0] = Bytes.wrap(joined, 0, lengths[0]);
         return segmentCount == 1 || nextSealed();
     }
@@ -301,12 +306,12 @@ System.arraycopy(target, 0, joined, FrameWriter.INLINE_BYTES, wanted);
      * block.
      */
     private boolean nextSealed() {
-Bytes lent = segmentCount > DATA_SEGMENT ? buffers.acquire(lengths[DATA_SEGMENT]) : null;
-if (lent != null) {
-segments[DATA_SEGMENT] = lent;
-want(Stage.BEFORE_POOLED, Math.addExact(FrameCipher.padded(lengths[1]), FrameCipher.padded(lengths[2])));
-return false;
-}
+        Bytes lent = segmentCount > DATA_SEGMENT ? buffers.acquire(lengths[DATA_SEGMENT]) : null;
+        if (lent != null) {
+            segments[DATA_SEGMENT] = lent;
+            want(Stage.BEFORE_POOLED, Math.addExact(FrameCipher.padded(lengths[1]), FrameCipher.padded(lengths[2])));
+            return false;
+        }
         long total = FrameCipher.BLOCK_BYTES + FrameCipher.TAG_BYTES;
         for (int i = 1; i < segmentCount; i++) {
             total += FrameCipher.padded(lengths[i]);
@@ -316,24 +321,27 @@ return false;
     }
 
     private boolean beforePooled() {
-segments[1] = Bytes.wrap(target); // It includes the middle segment until both are decrypted.
-filling = PooledBuffer.view(segments[DATA_SEGMENT]);
-want(Stage.AFTER_POOLED, dataPadding() + FrameCipher.BLOCK_BYTES + FrameCipher.TAG_BYTES);
-return false;
-}
+        segments[1] = Bytes.wrap(target); // It includes the middle segment until both are decrypted.
+        filling = PooledBuffer.view(segments[DATA_SEGMENT]);
+        want(Stage.AFTER_POOLED, dataPadding() + FrameCipher.BLOCK_BYTES + FrameCipher.TAG_BYTES);
+        return false;
+    }
 
-private boolean afterPooled() {
-byte[] before = segments[1].backingArray();
-requireNonNull(cipher).open(ByteBuffer.wrap(before), PooledBuffer.view(segments[DATA_SEGMENT]), ByteBuffer.wrap(target));
-segments[1] = Bytes.wrap(before, 0, lengths[1]);
-segments[2] = Bytes.wrap(before, FrameCipher.padded(lengths[1]), lengths[2]);
-checkLateStatus(target[dataPadding()]);
-return true;
-}
+    private boolean afterPooled() {
+        byte[] before = segments[1].backingArray();
+        requireNonNull(cipher)
+                .open(ByteBuffer.wrap(before), PooledBuffer.view(segments[DATA_SEGMENT]), ByteBuffer.wrap(target));
+        segments[1] = Bytes.wrap(before, 0, lengths[1]);
+        segments[2] = Bytes.wrap(before, FrameCipher.padded(lengths[1]), lengths[2]);
+        checkLateStatus(target[dataPadding()]);
+        return true;
+    }
 
-private int dataPadding() { return FrameCipher.padded(lengths[DATA_SEGMENT]) - lengths[DATA_SEGMENT]; }
+    private int dataPadding() {
+        return FrameCipher.padded(lengths[DATA_SEGMENT]) - lengths[DATA_SEGMENT];
+    }
 
-private boolean rest() {
+    private boolean rest() {
         FrameCipher rx = cipher;
         if (rx == null) {
             segments[segmentIndex++] = Bytes.wrap(target);

@@ -28,7 +28,7 @@ final class FrameWriter {
     private static final int PREAMBLE_SEED_CHANGE = Crc32c.zeros(-1, PREAMBLE_BYTES - CRC_BYTES);
     private static final int DEFAULT_ALIGNMENT = 8;
     private static final int PAGE_ALIGNMENT = 4096;
-private static final Bytes SECURE_EPILOGUE = Bytes.wrap(new byte[] {LATE_STATUS_COMPLETE});
+    private static final Bytes SECURE_EPILOGUE = Bytes.wrap(new byte[] {LATE_STATUS_COMPLETE});
     /** The footer's flags COMPLETE and NOCRC. The message has no checksums of its own, because the frames have them. */
     private static final int FOOTER_FLAGS = 3;
 
@@ -161,13 +161,15 @@ private static final Bytes SECURE_EPILOGUE = Bytes.wrap(new byte[] {LATE_STATUS_
      */
     private void sealInline(FrameCipher tx) {
         tx.seal(link, Bytes.wrap(head, 0, PREAMBLE_BYTES + INLINE_BYTES));
-}
+    }
 
     private void sealHead(FrameCipher tx, Bytes body) {
         Arrays.fill(head, PREAMBLE_BYTES, PREAMBLE_BYTES + INLINE_BYTES, (byte) 0);
         int inline = Math.min(INLINE_BYTES, body.size());
         body.slice(0, inline).copyTo(head, PREAMBLE_BYTES);
         sealInline(tx);
-if (body.size() > inline) { tx.seal(link, body.slice(inline, body.size() - inline)); }
-}
+        if (body.size() > inline) {
+            tx.seal(link, body.slice(inline, body.size() - inline));
+        }
+    }
 }

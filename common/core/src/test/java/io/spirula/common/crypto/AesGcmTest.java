@@ -1,90 +1,104 @@
 package io.spirula.common.crypto;
 
-import java.nio.ByteBuffer;
-import javax.crypto.spec.SecretKeySpec;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.util.Random;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.Cipher;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.security.GeneralSecurityException;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Path;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class AesGcmTest {
-private final Random random = new Random(1);
+    private final Random random = new Random(1);
 
-private byte[] random(int size) { byte[] bytes = new byte[size]; random.nextBytes(bytes); return bytes; }
+    private byte[] random(int size) {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        return bytes;
+    }
 
-private static void assumeOpenSsl() {
-assumeTrue(Runtime.version().feature() >= 22);
-assumeTrue(Stream.of("/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64").anyMatch(directory -> Files.exists(Path.of(directory, "libcrypto.so.3"))));
-}
+    private static void assumeOpenSsl() {
+        assumeTrue(Runtime.version().feature() >= 22);
+        assumeTrue(Stream.of("/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64")
+                .anyMatch(directory -> Files.exists(Path.of(directory, "libcrypto.so.3"))));
+    }
 
-private static GcmEngine engine(boolean isNative, byte[] key) {
-if (!isNative) { return new JdkGcm(key); }
-assumeOpenSsl();
-return new OpenSslGcm(key);
-}
+    private static GcmEngine engine(boolean isNative, byte[] key) {
+        if (!isNative) {
+            return new JdkGcm(key);
+        }
+        assumeOpenSsl();
+        return new OpenSslGcm(key);
+    }
 
-/** Copies bytes into buffers of odd sizes and positions, on and off the heap. */
-private List<ByteBuffer> scatter(byte[] bytes, int length) {
-List<ByteBuffer> parts = new ArrayList<>();
-for (int at = 0; at < length; ) {
-int count = Math.min(length - at, random.nextInt(random.nextBoolean() ? 20 : 2 * length));
-ByteBuffer part = random.nextBoolean() ? ByteBuffer.allocate(count + 3) : ByteBuffer.allocateDirect(count + 3);
-parts.add(part.put(3, bytes, at, count).position(3));
-at += count;
-}
-return parts;
-}
+    /** Copies bytes into buffers of odd sizes and positions, on and off the heap. */
+    private List<ByteBuffer> scatter(byte[] bytes, int length) {
+        List<ByteBuffer> parts = new ArrayList<>();
+        for (int at = 0; at < length; ) {
+            int count = Math.min(length - at, random.nextInt(random.nextBoolean() ? 20 : 2 * length));
+            ByteBuffer part =
+                    random.nextBoolean() ? ByteBuffer.allocate(count + 3) : ByteBuffer.allocateDirect(count + 3);
+            parts.add(part.put(3, bytes, at, count).position(3));
+            at += count;
+        }
+        return parts;
+    }
 
-@ParameterizedTest
-@CsvSource({"false, 16", "false, 32", "true, 16", "true, 32"})
-void aMessageInPartsEqualsOneCallOfTheJdkAndDamageIsDetected(boolean isNative, int keyBytes) throws GeneralSecurityException {
-byte[] key = random(keyBytes);
-GcmEngine engine = engine(isNative, key);
-Cipher reference = Cipher.getInstance("AES/GCM/NoPadding");
-for (int size : new int[] {0, 1, 15, 16, 17, 80, 1000, 4097, 300_001}) {
-byte[] plain = random(size);
-byte[] nonce = random(AesGcm.NONCE_BYTES);
-reference.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce));
-ByteBuffer sealed = ByteBuffer.allocate(size + AesGcm.TAG_BYTES);
-engine.begin(nonce);
-scatter(plain, size).forEach(part -> engine.update(part, sealed));
-engine.finish(sealed);
-assertThat(sealed.array()).isEqualTo(reference.doFinal(plain));
+    @ParameterizedTest
+    @CsvSource({"false, 16", "false, 32", "true, 16", "true, 32"})
+    void aMessageInPartsEqualsOneCallOfTheJdkAndDamageIsDetected(boolean isNative, int keyBytes)
+            throws GeneralSecurityException {
+        byte[] key = random(keyBytes);
+        GcmEngine engine = engine(isNative, key);
+        Cipher reference = Cipher.getInstance("AES/GCM/NoPadding");
+        for (int size : new int[] {0, 1, 15, 16, 17, 80, 1000, 4097, 300_001}) {
+            byte[] plain = random(size);
+            byte[] nonce = random(AesGcm.NONCE_BYTES);
+            reference.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce));
+            ByteBuffer sealed = ByteBuffer.allocate(size + AesGcm.TAG_BYTES);
+            engine.begin(nonce);
+            scatter(plain, size).forEach(part -> engine.update(part, sealed));
+            engine.finish(sealed);
+            assertThat(sealed.array()).isEqualTo(reference.doFinal(plain));
 
-List<ByteBuffer> parts = scatter(sealed.array(), size);
-assertThat(engine.decrypt(nonce, parts, sealed.position(size), parts)).isTrue();
-ByteBuffer opened = ByteBuffer.allocate(size);
-parts.forEach(opened::put);
-assertThat(opened.array()).isEqualTo(plain);
+            List<ByteBuffer> parts = scatter(sealed.array(), size);
+            assertThat(engine.decrypt(nonce, parts, sealed.position(size), parts))
+                    .isTrue();
+            ByteBuffer opened = ByteBuffer.allocate(size);
+            parts.forEach(opened::put);
+            assertThat(opened.array()).isEqualTo(plain);
 
-sealed.array()[random.nextInt(sealed.capacity())] ^= 1;
-List<ByteBuffer> damaged = scatter(sealed.array(), size);
-assertThat(engine.decrypt(nonce, damaged, sealed, damaged)).isFalse();
-}
-}
+            sealed.array()[random.nextInt(sealed.capacity())] ^= 1;
+            List<ByteBuffer> damaged = scatter(sealed.array(), size);
+            assertThat(engine.decrypt(nonce, damaged, sealed, damaged)).isFalse();
+        }
+    }
 
-@Test void onlyBulkDataGoesToOpenSsl() {
-assumeOpenSsl();
-AesGcm cipher = new AesGcm(random(16));
-assertThat(cipher.engineFor(random(12), 100)).isInstanceOf(JdkGcm.class);
-assertThat(cipher.engineFor(random(12), 1 << 20)).isInstanceOf(OpenSslGcm.class);
-}
+    @Test
+    void onlyBulkDataGoesToOpenSsl() {
+        assumeOpenSsl();
+        AesGcm cipher = new AesGcm(random(16));
+        assertThat(cipher.engineFor(random(12), 100)).isInstanceOf(JdkGcm.class);
+        assertThat(cipher.engineFor(random(12), 1 << 20)).isInstanceOf(OpenSslGcm.class);
+    }
 
-@Test void openSslNeverWritesBeyondABuffer() {
-GcmEngine engine = engine(true, random(16));
-engine.begin(random(12));
-assertThatThrownBy(() -> engine.update(ByteBuffer.allocate(9), ByteBuffer.allocate(8))).hasMessageContaining("9 bytes");
-assertThatThrownBy(() -> engine.finish(ByteBuffer.allocate(15))).hasMessageContaining("16 bytes");
-}
+    @Test
+    void openSslNeverWritesBeyondABuffer() {
+        GcmEngine engine = engine(true, random(16));
+        engine.begin(random(12));
+        assertThatThrownBy(() -> engine.update(ByteBuffer.allocate(9), ByteBuffer.allocate(8)))
+                .hasMessageContaining("9 bytes");
+        assertThatThrownBy(() -> engine.finish(ByteBuffer.allocate(15))).hasMessageContaining("16 bytes");
+    }
 }
