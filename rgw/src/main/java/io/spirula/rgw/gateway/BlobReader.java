@@ -98,8 +98,7 @@ final class BlobReader extends AbstractByteSource {
         long at = offset;
         int inPiece = (int) (at % ref.pieceBytes());
         BlobStore place = store.blobs(ref.place());
-        int most = Math.min(maxBytes, place.readBytes());
-        int length = (int) Math.min(Math.min(left, most), Math.min(ref.pieceBytes() - inPiece, ref.length() - at));
+        int length = (int) Math.min(Math.min(left, maxBytes), Math.min(ref.pieceBytes() - inPiece, ref.length() - at));
         left -= length;
         offset += length;
         if (offset == ref.length()) {

@@ -37,10 +37,7 @@ public interface BlobStore {
      */
     CompletableFuture<Bytes> read(String id, long index, int offset, int length);
 
-    /** Returns the most bytes that a download should read at a time. */
-    default int readBytes() {
-        return PIECE_BYTES;
-    }
+    
 
     /** Removes a blob's first {@code pieces} pieces. Succeeds if some or all of them do not exist. */
     CompletableFuture<Void> remove(String id, long pieces);

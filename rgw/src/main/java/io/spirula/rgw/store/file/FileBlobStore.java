@@ -16,14 +16,6 @@ import java.util.concurrent.CompletableFuture;
  * written under a temporary name and renamed once its data is durable. So a file with its final name is complete.
  */
 record FileBlobStore(FileStore store, BlobDirectory directory) implements BlobStore {
-    /** The size of a read, which is still in the processor's cache when it is checked and when it is sent. */
-    private static final int READ_BYTES = 1 << 20;
-
-    @Override
-    public int readBytes() {
-        return READ_BYTES;
-    }
-
     private static Path file(DirectorySync directory, String id, long index) {
         return directory.path().resolve(id + "." + index);
     }
