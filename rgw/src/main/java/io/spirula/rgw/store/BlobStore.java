@@ -37,8 +37,6 @@ public interface BlobStore {
      */
     CompletableFuture<Bytes> read(String id, long index, int offset, int length);
 
-    
-
     /** Removes a blob's first {@code pieces} pieces. Succeeds if some or all of them do not exist. */
     CompletableFuture<Void> remove(String id, long pieces);
 }

@@ -362,7 +362,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         RequestBody source = new RequestBody(context, HttpUtil.is100ContinueExpected(request));
         body = source;
-        ResponseWriter out = new ResponseWriter(context, request);
+        ResponseWriter out = new ResponseWriter(context, request, secure);
         writer = out;
         CompletableFuture<Boolean> answered = FutureFailures.attempt(() -> answer(context.channel(), request, source))
                 .handle((response, error) -> {
@@ -471,15 +471,16 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
             @Override
             protected void channelRead0(ChannelHandlerContext first, ByteBuf discarded) {}
         });
-        Futures.whenDone(new ResponseWriter(context, request).send(service.refusal(fault), false), (x, failure) -> {
-            SslHandler tls = context.pipeline().get(SslHandler.class);
-            if (tls != null) {
-                var unusedFuture = tls.closeOutbound(); // The timeout closes the connection in any case.
-            }
-            Future<?> timeout = linger(context, false);
-            context.channel().closeFuture().addListener(closed -> timeout.cancel(false));
-            read(context);
-        });
+        Futures.whenDone(
+                new ResponseWriter(context, request, secure).send(service.refusal(fault), false), (x, failure) -> {
+                    SslHandler tls = context.pipeline().get(SslHandler.class);
+                    if (tls != null) {
+                        var unusedFuture = tls.closeOutbound(); // The timeout closes the connection in any case.
+                    }
+                    Future<?> timeout = linger(context, false);
+                    context.channel().closeFuture().addListener(closed -> timeout.cancel(false));
+                    read(context);
+                });
     }
 
     /** Returns a timer that closes the connection if the client does not stop sending. */

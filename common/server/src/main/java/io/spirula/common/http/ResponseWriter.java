@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 /** Sends one HTTP response with backpressure: reads at most one body buffer ahead of the socket. */
 final class ResponseWriter {
     /**
-     * The maximum size of one write. Netty copies heap buffers to direct memory, and this much stays in the CPU cache
-     * until it is sent.
+     * The maximum size of one write. Netty copies heap buffers to direct memory, and TLS encrypts a whole write at
+     * once. This much stays in the CPU cache until it is sent.
      */
     private static final int WRITE_BYTES = 256 << 10;
 
@@ -42,11 +42,13 @@ final class ResponseWriter {
     private final ChannelHandlerContext context;
     private final boolean head;
     private final boolean old;
+    private final boolean secure;
     private ChannelFuture lastWrite;
     /** The bytes of the last body buffer that have not been written to the socket yet. They are retained. */
     private Bytes rest = Bytes.EMPTY;
 
-    ResponseWriter(ChannelHandlerContext context, HttpRequest request) {
+    ResponseWriter(ChannelHandlerContext context, HttpRequest request, boolean secure) {
+        this.secure = secure;
         this.context = context;
         this.head = request.method().equals(HttpMethod.HEAD);
         this.old = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
@@ -135,7 +137,7 @@ final class ResponseWriter {
             if (rest.isEmpty()) {
                 PooledBuffer.retain(piece);
             }
-            int size = PooledBuffer.isPooled(piece) ? piece.size() : Math.min(piece.size(), WRITE_BYTES);
+            int size = PooledBuffer.isPooled(piece) && !secure ? piece.size() : Math.min(piece.size(), WRITE_BYTES);
             rest = piece.slice(size, piece.size() - size);
             PooledBuffer.retain(rest);
             return piece.slice(0, size);
