@@ -22,8 +22,8 @@ public final class AesGcm {
     /** The smallest message that counts as bulk data. */
     private static final int BULK_MESSAGE_BYTES = 4 << 10;
 
-    /** The bulk data that the process may still pass to the JDK. It takes less time than loading OpenSSL. */
-    private static final AtomicLong BYTES_BEFORE_OPENSSL = new AtomicLong(1 << 20);
+    /** The bulk data that the process may still pass to the JDK. It takes about as long as loading OpenSSL. */
+    private static final AtomicLong BYTES_BEFORE_OPENSSL = new AtomicLong(4 << 20);
 
     private final byte[] key;
     private @Nullable GcmEngine engine;

@@ -90,7 +90,7 @@ class AesGcmTest {
         assumeOpenSsl();
         AesGcm cipher = new AesGcm(random(16));
         assertThat(cipher.engineFor(random(12), 100)).isInstanceOf(JdkGcm.class);
-        assertThat(cipher.engineFor(random(12), 1 << 20)).isInstanceOf(OpenSslGcm.class);
+        assertThat(cipher.engineFor(random(12), 4 << 20)).isInstanceOf(OpenSslGcm.class);
     }
 
     @Test

@@ -115,7 +115,7 @@ class NettyMessengerTest {
                 .count();
         assertThat(lent)
                 .as("all data of more than 32 KiB and up to 8 MiB")
-                .isEqualTo(mode == ConnectionMode.CRC ? 24 : 0);
+                .isEqualTo(24);
         assertThat(back).isEqualTo(sent);
     }
 
