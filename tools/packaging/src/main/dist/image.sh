@@ -36,7 +36,8 @@ copied=("${programs[@]}")
 ln -sf /bin/sed "$root/usr/bin/sed"
 mapfile -t openssl < <(ldconfig -p | grep -oE '/[^ ]*/libcrypto\.so\.3$' | grep -E 'x86_64|aarch64')
 for library in "${openssl[@]}" \
-  $(libraries "${programs[@]}" "${openssl[@]}" "$runtime/bin/java" "$runtime/lib/server/libjvm.so" "$root"/opt/spirula/lib/native/*.so) \
+  $(libraries "${programs[@]}" "${openssl[@]}" "$runtime/bin/java" "$runtime/lib/server/libjvm.so" \
+    "$root"/opt/spirula/lib/native/*.so) \
   $(ldconfig -p | grep -oE '/[^ ]*/lib(nss_files|nss_dns|resolv|gcc_s|stdc\+\+)\.so\.[0-9]+$' | grep -E 'x86_64|aarch64'); do
   mkdir -p "$root$(dirname "$library")"
   cp -L "$library" "$root$library"
