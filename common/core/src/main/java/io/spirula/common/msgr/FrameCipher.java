@@ -3,7 +3,6 @@ package io.spirula.common.msgr;
 import io.spirula.common.crypto.AesGcm;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.encoding.ScatteredBytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -81,13 +80,7 @@ final class FrameCipher {
         }
         cipher.begin(nextNonce(), length);
         for (Bytes segment : segments) {
-            if (segment.size() <= STEP_BYTES) {
-                encrypt(link, ByteBuffer.wrap(segment.backingArray()), segment.backingOffset(), segment.size());
-            } else {
-                PooledBuffer.retain(segment); // A write may close the connection, which releases its messages.
-                ScatteredBytes.visit(segment, (view, from, count) -> encrypt(link, view, from, count));
-                PooledBuffer.release(segment);
-            }
+            ScatteredBytes.visit(segment, (view, from, count) -> encrypt(link, view, from, count));
             encrypt(link, ByteBuffer.wrap(PADDING), 0, padded(segment.size()) - segment.size());
         }
         cipher.finish(output);

@@ -105,6 +105,16 @@ final class FrameReader {
         Arrays.fill(segments, Bytes.EMPTY);
     }
 
+    /** Returns the buffer of an incomplete or invalid frame to its pool. The link must be closed. */
+    void abandon() {
+        boolean mayHaveBuffer = stage == Stage.BEFORE_POOLED || stage == Stage.AFTER_POOLED || stage == Stage.EPILOGUE;
+        if (mayHaveBuffer) {
+            PooledBuffer.discard(segment(DATA_SEGMENT));
+            filling = null;
+            begin();
+        }
+    }
+
     int tag() {
         return tag;
     }

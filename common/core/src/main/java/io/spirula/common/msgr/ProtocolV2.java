@@ -227,6 +227,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
             if (link != null) {
                 link.close();
             }
+            reader.abandon();
         }
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SecureFramesTest {
     private static final Bytes SECRET = Bytes.of("a key of 16 byte" + "first nonce." + "second nonce");
-    private static final DataBufferPool POOL = DataBufferPool.of(16 << 20);
+    private final DataBufferPool pool = DataBufferPool.of(16 << 20);
 
     private final Random random = new Random(1);
     private final ByteBuffer wire = ByteBuffer.allocate(300_000);
@@ -32,7 +32,7 @@ class SecureFramesTest {
         writer.encryptWith(FrameCipher.sending(SECRET, true));
         reader.decryptWith(FrameCipher.receiving(SECRET, false));
         reader.allowMessages(1 << 20, 1 << 20);
-        reader.receiveDataInto(POOL);
+        reader.receiveDataInto(pool);
     }
 
     private Bytes random(int size) {
@@ -93,5 +93,7 @@ class SecureFramesTest {
         send(random(64), Bytes.EMPTY, random(40_001));
         wire.array()[wire.position() - distance] ^= 1;
         assertThatThrownBy(this::receive).isInstanceOf(MalformedInput.class).hasMessageContaining("does not decrypt");
+        reader.abandon();
+        assertThat(pool.usedBytes()).isZero();
     }
 }

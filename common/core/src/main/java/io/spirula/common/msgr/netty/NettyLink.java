@@ -41,6 +41,8 @@ final class NettyLink extends ChannelInboundHandlerAdapter
     private boolean reading = true;
     private boolean closed;
     private int unsent;
+    /** Whether a write flushes the socket, and so the handler is in the middle of a frame. */
+    private boolean isWithinFrame;
 
     /** Whether the socket did not take all bytes of the last flush. */
     private boolean backedUp;
@@ -76,7 +78,9 @@ final class NettyLink extends ChannelInboundHandlerAdapter
                 unsent += CHUNK_BYTES;
                 if (unsent >= FLUSH_INTERVAL_BYTES) {
                     unsent = 0;
+                    isWithinFrame = true;
                     to.flush();
+                    isWithinFrame = false;
                 }
             }
         }
@@ -144,6 +148,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter
         Channel to = channel;
         ByteBuf last = chunk;
         chunk = null;
+        filling = null;
         closed = true;
         if (to == null) {
             return;
@@ -253,7 +258,9 @@ final class NettyLink extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (!hasEnded() && context.channel().isWritable()) {
+        if (isWithinFrame) { // The handler would write its next frame into the current one.
+            context.executor().execute(context.pipeline()::fireChannelWritabilityChanged);
+        } else if (!hasEnded() && context.channel().isWritable()) {
             handler.writable();
         }
     }

@@ -2,14 +2,28 @@ package io.spirula.common.msgr.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.local.LocalAddress;
+import io.netty.channel.local.LocalChannel;
+import io.netty.channel.local.LocalIoHandler;
+import io.netty.channel.local.LocalServerChannel;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.Transport;
 import java.io.IOException;
 import java.nio.channels.NotYetConnectedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NettyLinkTest {
     private final List<Throwable> mistakes = new ArrayList<>();
     private final List<String> ends = new ArrayList<>();
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final NettyReactor reactor = NettyReactor.start("link", mistakes::add);
 
     private final Transport.LinkHandler handler = new Transport.LinkHandler() {
@@ -28,7 +43,9 @@ class NettyLinkTest {
         public void received(Transport.ByteSource source) {}
 
         @Override
-        public void writable() {}
+        public void writable() {
+            events.add("writable");
+        }
 
         @Override
         public void closed(String reason, boolean refused) {
@@ -79,5 +96,38 @@ class NettyLinkTest {
         IllegalStateException mistake = new IllegalStateException("nobody thought of that");
         meet(mistake);
         assertThat(mistakes).containsExactly(mistake);
+    }
+
+    @Test
+    void theHandlerIsNotAskedForAFrameWhileItWritesOne() throws InterruptedException {
+        // Unlike a socket, an embedded channel would run deferred tasks during a flush.
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, LocalIoHandler.newFactory());
+        try {
+            Channel server = new ServerBootstrap()
+                    .group(loop)
+                    .channel(LocalServerChannel.class)
+                    .childHandler(new ChannelInboundHandlerAdapter())
+                    .bind(LocalAddress.ANY)
+                    .sync()
+                    .channel();
+            NettyLink link = new NettyLink(reactor, handler);
+            new Bootstrap()
+                    .group(loop)
+                    .channel(LocalChannel.class)
+                    .handler(link)
+                    .connect(server.localAddress())
+                    .sync();
+
+            loop.execute(() -> {
+                link.shrinkSendBuffer();
+                link.write(Bytes.zeros(512 << 10));
+                events.add("written");
+            });
+
+            assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("written");
+            assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo("writable");
+        } finally {
+            loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        }
     }
 }
