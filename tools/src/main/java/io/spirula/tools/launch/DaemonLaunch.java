@@ -6,6 +6,7 @@ import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.OptionSupportCheck;
+import io.spirula.common.crypto.AesGcm;
 import io.spirula.common.types.EntityType;
 import io.spirula.host.daemon.IdleMemoryRelease;
 import io.spirula.tools.cli.ProgramVersion;
@@ -23,6 +24,9 @@ final class DaemonLaunch {
     static void launch(String[] args, EntityType type, ToIntBiFunction<List<String>, DaemonLogControl> daemon) {
         System.getProperties().putIfAbsent(ReportedCephVersion.SPIRULA_VERSION_PROPERTY, ProgramVersion.number());
         IdleMemoryRelease.start(1);
+        if (type != EntityType.MON) { // Its large messages are rare.
+            AesGcm.expectBulkData();
+        }
         System.exit(run(List.of(args), type, daemon));
     }
 

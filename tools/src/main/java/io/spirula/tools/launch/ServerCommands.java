@@ -7,6 +7,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.config.OptionSupportCheck;
+import io.spirula.common.crypto.AesGcm;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -172,6 +173,7 @@ public final class ServerCommands {
         public Integer call() {
             ServerOptions options = options(System.getenv());
             IdleMemoryRelease.start(2 * directories.size() + 1);
+            AesGcm.expectBulkData();
             return launch(options.conf(), isVerbose, (process, log) -> Server.run(process, options, log, System.out));
         }
 

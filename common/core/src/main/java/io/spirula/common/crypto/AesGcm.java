@@ -25,6 +25,9 @@ public final class AesGcm {
     /** The bulk data that the process may still pass to the JDK. It takes about as long as loading OpenSSL. */
     private static final AtomicLong BYTES_BEFORE_OPENSSL = new AtomicLong(4 << 20);
 
+    /** The size in bytes from which one message is enough to load OpenSSL. */
+    private static volatile long loadingMessageBytes = Long.MAX_VALUE;
+
     private final byte[] key;
     private @Nullable GcmEngine engine;
 
@@ -38,6 +41,11 @@ public final class AesGcm {
             throw new IllegalArgumentException("an AES key of " + key.length + " bytes");
         }
         this.key = key.clone();
+    }
+
+    /** Makes this process load OpenSSL at its first message of 64 KiB, as suits a daemon that serves data. */
+    public static void expectBulkData() {
+        loadingMessageBytes = 64 << 10;
     }
 
     /**
@@ -85,6 +93,9 @@ public final class AesGcm {
     GcmEngine engineFor(byte[] nonce, long length) {
         if (nonce.length != NONCE_BYTES) {
             throw new IllegalArgumentException("a nonce of " + nonce.length + " bytes");
+        }
+        if (length >= loadingMessageBytes && BYTES_BEFORE_OPENSSL.get() > 0) {
+            BYTES_BEFORE_OPENSSL.set(0);
         }
         if (!(engine instanceof OpenSslGcm)
                 && length >= BULK_MESSAGE_BYTES

@@ -21,6 +21,9 @@ final class NativeLibrary {
      * @throws ReflectiveOperationException if the library is missing, or this JVM cannot or may not call it
      */
     NativeLibrary(String name) throws ReflectiveOperationException {
+        if (!System.getProperty("os.name").equals("Linux")) { // Other systems would search the working directory.
+            throw new IllegalAccessException("it needs Linux");
+        }
         if (Runtime.version().feature() < 22
                 || !(boolean) Module.class
                         .getMethod("isNativeAccessEnabled")

@@ -7,6 +7,8 @@ import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.nio.Buffer;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,11 @@ final class OpenSslGcm implements GcmEngine {
     private static final Cleaner CLEANER = Cleaner.create();
     private static final @Nullable Evp EVP = load();
 
+    // Each message borrows a context of its thread. With one for each key, native memory would grow with the number of
+    // objects and connections, because the garbage collector does not see it.
+    private static final ThreadLocal<Deque<Context>> IDLE_128 = ThreadLocal.withInitial(ArrayDeque::new);
+    private static final ThreadLocal<Deque<Context>> IDLE_256 = ThreadLocal.withInitial(ArrayDeque::new);
+
     /** The functions of OpenSSL's EVP interface. The JIT compiler treats the fields of a record as constants. */
     private record Evp(
             long aes128,
@@ -39,34 +46,40 @@ final class OpenSslGcm implements GcmEngine {
             MethodHandle control) {}
 
     private interface NativeCall {
-        int run(Evp evp) throws Throwable;
+        int run(Evp evp, long context) throws Throwable;
     }
 
-    private final long context;
+    /** An EVP_CIPHER_CTX for one size of keys. It is freed when its thread has ended or its message was abandoned. */
+    private static final class Context {
+        private final long address;
+
+        Context(Evp evp, int keyBytes) {
+            try {
+                long created = (long) evp.newContext.invokeExact();
+                check(created != NULL);
+                address = created;
+                CLEANER.register(this, () -> free(evp, created));
+                long cipher = keyBytes == 32 ? evp.aes256 : evp.aes128;
+                Buffer zeros = ByteBuffer.allocate(keyBytes);
+                check((int) evp.init.invokeExact(address, cipher, NULL, zeros, zeros, DECRYPT) == 1);
+            } catch (Throwable e) {
+                throw unchecked(e);
+            } finally {
+                Reference.reachabilityFence(this);
+            }
+        }
+    }
+
     private final Buffer key;
 
     /** Receives the length of each output. In this mode, it is that of the input. */
     private final Buffer written = ByteBuffer.allocate(Integer.BYTES);
 
-    OpenSslGcm(byte[] key) {
-        this(requireNonNull(EVP), key);
-    }
+    /** The context of the current message; null between messages. */
+    private @Nullable Context borrowed;
 
-    private OpenSslGcm(Evp evp, byte[] secret) {
-        key = ByteBuffer.wrap(secret);
-        try {
-            long created = (long) evp.newContext.invokeExact();
-            check(created != NULL);
-            context = created;
-            CLEANER.register(this, () -> free(evp, created));
-            long cipher = secret.length == 32 ? evp.aes256 : evp.aes128;
-            Buffer nonce = ByteBuffer.allocate(AesGcm.NONCE_BYTES);
-            check((int) evp.init.invokeExact(context, cipher, NULL, key, nonce, DECRYPT) == 1);
-        } catch (Throwable e) {
-            throw unchecked(e);
-        } finally {
-            Reference.reachabilityFence(this);
-        }
+    OpenSslGcm(byte[] key) {
+        this.key = ByteBuffer.wrap(key);
     }
 
     static boolean isAvailable() {
@@ -100,7 +113,7 @@ final class OpenSslGcm implements GcmEngine {
                             int.class),
                     library.function("EVP_CipherFinal_ex", int.class, long.class, Buffer.class, Buffer.class),
                     library.function("EVP_CIPHER_CTX_ctrl", int.class, long.class, int.class, int.class, Buffer.class));
-            var unused = new OpenSslGcm(evp, new byte[16]); // The system's configuration may provide no such cipher.
+            var unused = new Context(evp, 16); // The system's configuration may provide no such cipher.
             return evp;
         } catch (Throwable e) {
             LoggerFactory.getLogger(OpenSslGcm.class)
@@ -125,8 +138,24 @@ final class OpenSslGcm implements GcmEngine {
         init(ByteBuffer.wrap(nonce), ENCRYPT);
     }
 
+    private Deque<Context> idle() {
+        return (key.capacity() == 32 ? IDLE_256 : IDLE_128).get();
+    }
+
+    /** Returns the number of this thread's unused contexts for keys of this size. */
+    int idleContexts() {
+        return idle().size();
+    }
+
+    private void giveBack() {
+        idle().push(requireNonNull(borrowed));
+        borrowed = null;
+    }
+
     private void init(Buffer nonce, int direction) {
-        check(succeeds(evp -> (int) evp.init.invokeExact(context, NULL, NULL, key, nonce, direction)));
+        Context spare = idle().poll();
+        borrowed = spare != null ? spare : new Context(requireNonNull(EVP), key.capacity());
+        check(succeeds((evp, context) -> (int) evp.init.invokeExact(context, NULL, NULL, key, nonce, direction)));
     }
 
     @Override
@@ -134,7 +163,8 @@ final class OpenSslGcm implements GcmEngine {
         checkRoom(out, in.remaining());
         while (in.hasRemaining()) {
             int step = Math.min(STEP_BYTES, in.remaining());
-            check(succeeds(evp -> (int) evp.update.invokeExact(context, (Buffer) out, written, (Buffer) in, step)));
+            check(succeeds(
+                    (evp, context) -> (int) evp.update.invokeExact(context, (Buffer) out, written, (Buffer) in, step)));
             in.position(in.position() + step);
             out.position(out.position() + step);
         }
@@ -145,6 +175,7 @@ final class OpenSslGcm implements GcmEngine {
         checkRoom(out, AesGcm.TAG_BYTES);
         check(end());
         transferTag(EVP_CTRL_AEAD_GET_TAG, out);
+        giveBack();
         out.position(out.position() + AesGcm.TAG_BYTES);
     }
 
@@ -155,25 +186,28 @@ final class OpenSslGcm implements GcmEngine {
             update(sealed.get(i).duplicate(), out.get(i).duplicate());
         }
         transferTag(EVP_CTRL_AEAD_SET_TAG, tag);
-        return end();
+        boolean isAuthentic = end();
+        giveBack();
+        return isAuthentic;
     }
 
     /** Computes or verifies the tag. In this mode, the function has no output. */
     private boolean end() {
-        return succeeds(evp -> (int) evp.finish.invokeExact(context, written, written));
+        return succeeds((evp, context) -> (int) evp.finish.invokeExact(context, written, written));
     }
 
     private void transferTag(int command, Buffer tag) {
-        check(succeeds(evp -> (int) evp.control.invokeExact(context, command, AesGcm.TAG_BYTES, tag)));
+        check(succeeds((evp, context) -> (int) evp.control.invokeExact(context, command, AesGcm.TAG_BYTES, tag)));
     }
 
     private boolean succeeds(NativeCall call) {
+        Context context = requireNonNull(borrowed, "no message has begun");
         try {
-            return call.run(requireNonNull(EVP)) == 1;
+            return call.run(requireNonNull(EVP), context.address) == 1;
         } catch (Throwable e) {
             throw unchecked(e);
         } finally {
-            Reference.reachabilityFence(this);
+            Reference.reachabilityFence(context);
         }
     }
 

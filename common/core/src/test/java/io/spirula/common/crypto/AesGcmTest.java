@@ -90,7 +90,8 @@ class AesGcmTest {
         assumeOpenSsl();
         AesGcm cipher = new AesGcm(random(16));
         assertThat(cipher.engineFor(random(12), 100)).isInstanceOf(JdkGcm.class);
-        assertThat(cipher.engineFor(random(12), 4 << 20)).isInstanceOf(OpenSslGcm.class);
+        AesGcm.expectBulkData();
+        assertThat(cipher.engineFor(random(12), 64 << 10)).isInstanceOf(OpenSslGcm.class);
     }
 
     @Test
@@ -100,5 +101,24 @@ class AesGcmTest {
         assertThatThrownBy(() -> engine.update(ByteBuffer.allocate(9), ByteBuffer.allocate(8)))
                 .hasMessageContaining("9 bytes");
         assertThatThrownBy(() -> engine.finish(ByteBuffer.allocate(15))).hasMessageContaining("16 bytes");
+    }
+
+    @Test
+    void manyKeysShareOneNativeContext() {
+        assumeOpenSsl();
+        OpenSslGcm observer = new OpenSslGcm(random(32));
+        int before = observer.idleContexts();
+        for (int i = 0; i < 10; i++) {
+            byte[] key = random(32);
+            byte[] nonce = random(12);
+            ByteBuffer tag = ByteBuffer.allocate(AesGcm.TAG_BYTES);
+            GcmEngine engine = new OpenSslGcm(key);
+            engine.begin(nonce);
+            engine.finish(tag);
+            assertThat(new JdkGcm(key).decrypt(nonce, List.of(), tag.flip(), List.of()))
+                    .isTrue();
+            assertThat(observer.decrypt(nonce, List.of(), tag, List.of())).isFalse();
+        }
+        assertThat(observer.idleContexts()).isEqualTo(Math.max(1, before));
     }
 }
