@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Encrypts a stream. Each piece is one chunk, which is encrypted directly into the reader's buffer if it fits. */
 public final class StreamEncryptor extends AbstractByteSource {
@@ -17,7 +18,10 @@ public final class StreamEncryptor extends AbstractByteSource {
 
     private final ChunkCipher cipher;
     private final ByteSource source;
-    private final ByteBuffer plain = ByteBuffer.allocate(ChunkCipher.CHUNK_BYTES);
+    private final Function<Bytes, CompletableFuture<Void>> observer;
+
+    /** The current chunk. It grows, because most objects are short. */
+    private ByteBuffer plain = ByteBuffer.allocate(0);
 
     /** The source's last piece. It is retained while it has {@link #unread} ranges. */
     private Bytes held = Bytes.EMPTY;
@@ -27,7 +31,14 @@ public final class StreamEncryptor extends AbstractByteSource {
     private boolean ended;
     private boolean closed;
 
-    public StreamEncryptor(ChunkCipher cipher, ByteSource source) {
+    /**
+     * Creates the encrypted view of a stream.
+     *
+     * @param observer gets the plaintext of each chunk, which is valid only during the call, and no bytes at the end.
+     *     The stream waits for its result.
+     */
+    public StreamEncryptor(ChunkCipher cipher, ByteSource source, Function<Bytes, CompletableFuture<Void>> observer) {
+        this.observer = observer;
         this.cipher = cipher;
         this.source = source;
     }
@@ -39,17 +50,26 @@ public final class StreamEncryptor extends AbstractByteSource {
 
     @Override
     protected CompletableFuture<Bytes> readInto(ByteBuffer space) {
-        return AsyncLoop.whileTrue(this::fill).thenApply(x -> seal(space));
+        return AsyncLoop.whileTrue(this::fill).thenCompose(x -> {
+            CompletableFuture<Void> observed = observer.apply(Bytes.wrap(plain.array(), 0, plain.position()));
+            Bytes sealed = seal(space);
+            return observed.thenApply(y -> sealed);
+        });
     }
 
     /** Adds bytes to the current chunk, and returns whether more may fit. */
     private CompletableFuture<Boolean> fill() {
         if (closed) {
+            release(); // A piece may have arrived since.
             return CompletableFuture.failedFuture(new IllegalStateException("the stream was closed before its end"));
         }
-        while (plain.hasRemaining() && !unread.isEmpty()) {
+        while (missingBytes() > 0 && !unread.isEmpty()) {
             ByteBuffer range = unread.element();
-            int count = Math.min(plain.remaining(), range.remaining());
+            int count = Math.min(missingBytes(), range.remaining());
+            if (count > plain.remaining()) {
+                int capacity = Math.min(ChunkCipher.CHUNK_BYTES, 2 * plain.capacity() + count);
+                plain = ByteBuffer.allocate(capacity).put(plain.flip());
+            }
             plain.put(range.slice(range.position(), count));
             if (!range.position(range.position() + count).hasRemaining()) {
                 unread.remove();
@@ -58,7 +78,7 @@ public final class StreamEncryptor extends AbstractByteSource {
         if (unread.isEmpty()) {
             release();
         }
-        if (ended || !plain.hasRemaining()) {
+        if (ended || missingBytes() == 0) {
             return CompletableFuture.completedFuture(false);
         }
         return source.nextInto(plain.slice()).thenApply(piece -> {
@@ -68,6 +88,10 @@ public final class StreamEncryptor extends AbstractByteSource {
             ScatteredBytes.visit(piece, (view, from, length) -> unread.add(view.slice(from, length)));
             return true;
         });
+    }
+
+    private int missingBytes() {
+        return ChunkCipher.CHUNK_BYTES - plain.position();
     }
 
     private Bytes seal(ByteBuffer space) {

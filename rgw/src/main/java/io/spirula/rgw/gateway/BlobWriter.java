@@ -45,6 +45,7 @@ final class BlobWriter {
     /** The minimum size of a data piece (stripe) whose MD5 is computed on a worker thread instead of the reactor. */
     private static final int WORKER_BYTES = 256 << 10;
 
+    private static final int PLAINTEXT_BATCH_BYTES = 2 * WORKER_BYTES;
     private static final String REMOVE = "remove the data of a failed upload";
 
     /**
@@ -91,6 +92,11 @@ final class BlobWriter {
     /** Received bytes that did not fit into the current piece. */
     private Bytes rest = Bytes.EMPTY;
 
+    /** The plaintext of an encrypted upload that a worker will add to {@link #md5}. */
+    private ByteAccumulator plaintext = new ByteAccumulator(0);
+    /** Whether {@link #plaintext} is in use. Until then, the reactor hashes each chunk. */
+    private boolean batchesPlaintext;
+
     private boolean defers;
     private boolean ended;
     private long size;
@@ -116,15 +122,28 @@ final class BlobWriter {
         this.bucketId = bucketId;
         this.key = key;
         this.place = store.placement().place(storageClass);
-        this.source = cipher == null
-                ? source
-                : new StreamEncryptor(cipher, source.through(next -> next.thenApply(this::observePlaintext)));
+        this.source = cipher == null ? source : new StreamEncryptor(cipher, source, this::observePlaintext);
     }
 
-    private Bytes observePlaintext(Bytes data) {
-        md5.update(data);
-        size += data.size();
-        return data;
+    /** Adds a chunk of an encrypted upload to its MD5. One batch is hashed while the next one arrives. */
+    private CompletableFuture<Void> observePlaintext(Bytes chunk) {
+        size += chunk.size();
+        if (!batchesPlaintext) {
+            md5.update(chunk);
+            return digested;
+        }
+        if (plaintext.size() == 0 && !chunk.isEmpty()) {
+            plaintext =
+                    new ByteAccumulator(PLAINTEXT_BATCH_BYTES, store.driver().buffers());
+        }
+        plaintext.add(chunk);
+        if (plaintext.size() < PLAINTEXT_BATCH_BYTES && !chunk.isEmpty()) {
+            return CompletableFuture.allOf();
+        }
+        CompletableFuture<Void> previous = digested;
+        hash(plaintext.toBytes());
+        plaintext.release();
+        return chunk.isEmpty() ? digested : previous;
     }
 
     /** Makes {@link #write} pass on a blob as soon as it has been received. A single piece is not even sent. */
@@ -204,7 +223,10 @@ final class BlobWriter {
                                 .thenApply(y -> new WriteResult(
                                         size, md5.value().hex(), piece.toBytes().compact(), null, null, null))
                         : writeBlob(expectedLength))
-                .whenComplete((written, error) -> source.close());
+                .whenComplete((written, error) -> {
+                    plaintext.release();
+                    source.close();
+                });
     }
 
     /** Returns the number of bytes that are stored for a stream of this length. */
@@ -216,6 +238,8 @@ final class BlobWriter {
         long expected = stored(expectedLength < 0 ? MAX_BYTES : expectedLength);
         StreamBuffers.Reservation memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
         int pieceBytes = memory.pieceBytes();
+        // An upload gets smaller pieces if memory is short.
+        batchesPlaintext = pieceBytes == BlobStore.PIECE_BYTES && expected > PLAINTEXT_BATCH_BYTES;
         String id = names.blob(bucketId);
         BlobRef planned = new BlobRef(place, id, expected, pieceBytes);
         GarbageEntry.PreUploadGcEntry intent = GarbageEntry.PreUploadGcEntry.of(planned, names.now());
@@ -356,15 +380,18 @@ final class BlobWriter {
 
     /**
      * Adds the next piece of an upload to the MD5 for its ETag. Does nothing for an encrypted upload, whose plaintext
-     * has already been hashed.
+     * is hashed instead.
      */
     private CompletableFuture<Void> digest(Bytes complete) {
         if (!encrypts) {
-            WorkerPool workers = complete.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();
-            digested = BufferRetention.during(
-                    complete, () -> digested.thenCompose(x -> workers.run(() -> md5.update(complete))));
+            hash(complete);
         }
         return digested;
+    }
+
+    private void hash(Bytes data) {
+        WorkerPool workers = data.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();
+        digested = BufferRetention.during(data, () -> digested.thenCompose(x -> workers.run(() -> md5.update(data))));
     }
 
     /**

@@ -40,8 +40,7 @@ class DecryptedRangeTest {
 
     /** Encrypts data that arrives in pieces of odd sizes. */
     private Bytes seal(Bytes data) {
-        return ByteAccumulator.all(new StreamEncryptor(key.cipher("salt"), pieces(data)), size -> {})
-                .join();
+        return ByteAccumulator.all(encrypt(pieces(data)), size -> {}).join();
     }
 
     /** Decrypts a range of data that arrives in pieces of odd sizes. */
@@ -125,7 +124,7 @@ class DecryptedRangeTest {
     void pooledDataStaysOffTheHeapAndIsReleased() {
         AtomicInteger releases = new AtomicInteger();
         Bytes data = random(2 * CHUNK + 5);
-        ByteSource encryptor = new StreamEncryptor(key.cipher("salt"), ByteSource.of(pooled(data, releases)));
+        ByteSource encryptor = encrypt(ByteSource.of(pooled(data, releases)));
         ByteBuffer space = ByteBuffer.allocate((int) ChunkCipher.sealedLength(data.size()));
         for (int chunk = 0; chunk < 3; chunk++) {
             assertThat(releases).hasValue(0);
@@ -164,5 +163,30 @@ class DecryptedRangeTest {
                         128, Bytes.ofHex("000000000000000000000001").toArray()));
         assertThat(jdk.doFinal(seal(data).slice(CHUNK + 16, 5 + 16).toArray()))
                 .isEqualTo(data.slice(CHUNK, 5).toArray());
+    }
+
+    private ByteSource encrypt(ByteSource plain) {
+        return new StreamEncryptor(key.cipher("salt"), plain, chunk -> CompletableFuture.allOf());
+    }
+
+    @Test
+    void aShortStreamGetsAShortBuffer() {
+        ByteSource encryptor = new StreamEncryptor(key.cipher(""), ByteSource.of(random(100)), chunk -> {
+            assertThat(chunk.backingArray()).hasSize(100);
+            return CompletableFuture.allOf();
+        });
+        assertThat(encryptor.next().join().size()).isEqualTo(116);
+    }
+
+    @Test
+    void aPieceThatArrivesAfterTheCloseIsReleased() {
+        AtomicInteger releases = new AtomicInteger();
+        CompletableFuture<Bytes> late = new CompletableFuture<>();
+        ByteSource encryptor = encrypt(() -> late);
+        CompletableFuture<Bytes> read = encryptor.next();
+        encryptor.close();
+        late.complete(pooled(random(10), releases));
+        assertThat(read).isCompletedExceptionally();
+        assertThat(releases).hasValue(1);
     }
 }

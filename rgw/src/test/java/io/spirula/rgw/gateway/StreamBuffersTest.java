@@ -165,8 +165,9 @@ class StreamBuffersTest {
         assertThat(memory.download(PIECE, 10).pieceBytes()).isEqualTo(PIECE);
     }
 
-    @Test
-    void anUploadWaitsForWorkersThatGetItsPiecesOneAfterTheOther() {
+    @ParameterizedTest
+    @CsvSource({"false, 25165825, 6", "true, 1500000, 3", "true, 589824, 1", "true, 400000, 0"})
+    void anUploadWaitsForWorkersThatGetItsPiecesOneAfterTheOther(boolean encrypts, int size, int pieces) {
         Queue<Runnable> tasks = new ArrayDeque<>();
         WorkerPool workers = task -> CompletableFuture.runAsync(task, tasks::add);
         StreamBuffers memory = new StreamBuffers(256 << 20, ledger);
@@ -176,13 +177,14 @@ class StreamBuffersTest {
                 memory,
                 workers,
                 new BackgroundTasks(new FixedClock()));
-        Bytes data = random(6 * PIECE + 1);
+        Bytes data = random(size);
+        ChunkCipher cipher = encrypts ? new DataKey(random(DataKey.BYTES)).cipher("") : null;
         RunningChecksum expected = ChecksumAlgorithm.MD5.start();
         expected.update(data);
 
         CompletableFuture<BlobWriter.WriteResult> written =
-                writer(store, data, null).write(data.size(), 0, CompletableFuture::completedFuture);
-        for (int piece = 0; piece < 6; piece++) {
+                writer(store, data, cipher).write(data.size(), 0, CompletableFuture::completedFuture);
+        for (int piece = 0; piece < pieces; piece++) {
             assertThat(written).isNotDone();
             assertThat(tasks).hasSize(1);
             tasks.remove().run();
