@@ -177,14 +177,12 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
                 }
                 CompletableFuture<Bytes> result = wanted;
                 starvedSinceNanos = null;
-                Bytes data = copy(content.content(), space);
+                ByteBuffer target = space.hasRemaining()
+                        ? space.slice()
+                        : ByteBuffer.allocate(content.content().readableBytes());
+                boolean broken = !moveArrived(target);
+                Bytes data = target.position() == 0 ? Bytes.EMPTY : ByteSource.viewOf(target.flip());
                 receivedBytes += data.size();
-                boolean broken = content.decoderResult().isFailure();
-                if (!content.content().isReadable()) {
-                    arrived.remove();
-                    ended = content instanceof LastHttpContent;
-                    content.release();
-                }
                 if (broken) {
                     fail(HttpFault.MALFORMED_CHUNKS);
                 } else if (!ended && !data.isEmpty() && isTooSlow(data.size())) {
@@ -195,6 +193,29 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
                     result.complete(data);
                 }
             }
+        }
+
+        /**
+         * Copies as many chunks as fit, because each piece of a body passes all stages of its reader, and TLS records
+         * and HTTP chunks are short. Returns false if a chunk is malformed.
+         */
+        private boolean moveArrived(ByteBuffer target) {
+            while (!ended && arrived.peek() instanceof HttpContent content) {
+                if (content.decoderResult().isFailure()) {
+                    return false;
+                }
+                ByteBuf data = content.content();
+                int count = Math.min(data.readableBytes(), target.remaining());
+                data.readBytes(target.slice(target.position(), count));
+                target.position(target.position() + count);
+                if (data.isReadable()) {
+                    break;
+                }
+                arrived.remove();
+                ended = content instanceof LastHttpContent;
+                content.release();
+            }
+            return true;
         }
 
         /**
@@ -216,20 +237,6 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
                 result.completeExceptionally(why);
             }
         }
-    }
-
-    /**
-     * Copies received body bytes out of a Netty buffer, and returns the copy. Copies as much as fits into
-     * {@code space}. If {@code space} is full, copies everything into a new buffer.
-     */
-    private static Bytes copy(ByteBuf data, ByteBuffer space) {
-        if (!data.isReadable()) {
-            return Bytes.EMPTY;
-        }
-        ByteBuffer target = space.hasRemaining() ? space : ByteBuffer.allocate(data.readableBytes());
-        ByteBuffer part = target.slice(target.position(), Math.min(data.readableBytes(), target.remaining()));
-        data.readBytes(part.duplicate());
-        return ByteSource.viewOf(part);
     }
 
     @Override
