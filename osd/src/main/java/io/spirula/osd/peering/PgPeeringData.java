@@ -504,6 +504,15 @@ final class PgPeeringData {
         return map.shards(map.acting()).size();
     }
 
+    /** Returns the number of OSDs that miss no object. */
+    int completeMembers() {
+        int complete = missing.isEmpty() ? 1 : 0;
+        for (PgShard peer : otherParticipants()) {
+            complete += !missingAt(peer).isEmpty() || needsBackfill(peer) ? 0 : 1;
+        }
+        return complete;
+    }
+
     /** Returns whether each replica or shard has an OSD of its own in the acting set. */
     boolean isFullSize() {
         return acting() >= map.size()

@@ -491,6 +491,11 @@ public final class PgPeeringView {
         return core.isFullSize();
     }
 
+    /** Returns the number of OSDs that miss no object. */
+    public int completeMembers() {
+        return core.completeMembers();
+    }
+
     /** On the primary: returns whether an OSD is a backfill target whose backfill has not finished. */
     public boolean needsBackfill(PgShard target) {
         return core.needsBackfill(target);

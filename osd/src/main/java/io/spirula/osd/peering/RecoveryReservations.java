@@ -294,12 +294,8 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
     }
 
     private int recoveryPriority() {
-        int whole = core.missing.isEmpty() ? 1 : 0;
-        for (PgShard peer : core.otherParticipants()) {
-            whole += !core.missingAt(peer).isEmpty() || core.needsBackfill(peer) ? 0 : 1;
-        }
         return RecoveryPriority.recovery(
-                core.map, whole, core.needsRecovery() || !core.isFullSize(), core.forcedRecovery);
+                core.map, core.completeMembers(), core.needsRecovery() || !core.isFullSize(), core.forcedRecovery);
     }
 
     private int backfillPriority() {

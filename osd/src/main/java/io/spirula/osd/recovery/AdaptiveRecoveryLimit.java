@@ -33,7 +33,7 @@ final class AdaptiveRecoveryLimit {
         if (requests++ == 0) {
             windowBeganNanos = nowNanos;
         }
-        aboveMedianTarget += latencyNanos > baseline.medianTarget(delay) ? 1 : 0;
+        aboveMedianTarget += latencyNanos > baseline.medianTarget(nowNanos, delay) ? 1 : 0;
         aboveTailTarget += latencyNanos > baseline.tailTarget(delay) ? 1 : 0;
         if (requests >= WINDOW_REQUESTS_MIN && nowNanos - windowBeganNanos >= WINDOW_NANOS) {
             long next = 10L * aboveTailTarget > requests ? limitBytes / 2 : limitBytes + 2 * LEAST_BYTES;

@@ -37,18 +37,22 @@ final class LatencyBaseline {
             samples++;
             lowestNanos = medianNanos;
         } else {
-            double risen = lowestNanos * (1 + (nowNanos - lastSampleNanos) / RISE_NANOS);
-            lowestNanos = Math.clamp(risen, 1, medianNanos + 1.0);
+            lowestNanos = Math.clamp(risenNanos(nowNanos), 1, medianNanos + 1.0);
         }
         lastSampleNanos = nowNanos;
+    }
+
+    /** Returns the lowest median, which also rises without samples: on slow disks, every request overlaps recovery. */
+    private double risenNanos(long nowNanos) {
+        return lowestNanos * (1 + (nowNanos - lastSampleNanos) / RISE_NANOS);
     }
 
     /**
      * Returns the latency in nanoseconds that half of the requests may exceed, given osd_recovery_client_delay. There
      * is no such limit until the median is known.
      */
-    long medianTarget(Duration delay) {
-        return samples < FIRST_SAMPLES ? Long.MAX_VALUE : (long) (1.25 * lowestNanos) + delay.toNanos() / 20;
+    long medianTarget(long nowNanos, Duration delay) {
+        return samples < FIRST_SAMPLES ? Long.MAX_VALUE : (long) (1.25 * risenNanos(nowNanos)) + delay.toNanos() / 20;
     }
 
     /** Returns the latency in nanoseconds that a tenth of the requests may exceed, given osd_recovery_client_delay. */

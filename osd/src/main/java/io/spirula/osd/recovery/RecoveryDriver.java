@@ -318,6 +318,12 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
         return (pg.stateBits() & (PgState.FORCED_RECOVERY | PgState.FORCED_BACKFILL)) != 0;
     }
 
+    @Override
+    public boolean isEndangered() {
+        int complete = members().completeMembers();
+        return complete < pg.map().minSize() || complete < pg.map().size() && complete <= pg.dataShards();
+    }
+
     /** Returns whether the OSD map's flags permit backfill. Source: PrimaryLogPG::start_recovery_ops. */
     private boolean mayBackfill() {
         OsdMap map = osd.map();

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * being copied ({@link AdaptiveRecoveryLimit}). At the lowest limit, recovery runs in rounds of as many objects as one
  * message holds. After each round it pauses for about as long as the round took (see osd_recovery_pause_ratio). A round
  * takes longer when the sender or the receiver is busy, so the pauses grow with the load on either OSD. While the
- * clients' median latency is too high, recovery also runs in rounds, which start at intervals.
+ * clients' median latency is too high, recovery also runs in rounds, which start at intervals, unless a PG is forced or
+ * endangered.
  */
 public final class RecoveryThrottle {
     /** A PG's recovery, as the throttle schedules it. */
@@ -29,6 +30,9 @@ public final class RecoveryThrottle {
 
         /** Returns whether an operator has forced the PG's recovery or backfill, so that it goes first. */
         boolean isForced();
+
+        /** Returns whether the PG has fewer complete members than min_size, or has lost all of its redundancy. */
+        boolean isEndangered();
     }
 
     /** The time after the last client request for which the OSD still counts as having client load. */
@@ -61,6 +65,9 @@ public final class RecoveryThrottle {
     private long objectBytes;
     /** The time at which this OSD's last recovery work has ended. */
     private long workEndedNanos;
+
+    /** The time until which rounds have no interval, because of a forced or endangered PG. */
+    private long urgentUntilNanos;
 
     private long started;
     /**
@@ -103,6 +110,7 @@ public final class RecoveryThrottle {
         this.reactor = reactor;
         this.settings = settings;
         workEndedNanos = reactor.clock().nanoTime();
+        urgentUntilNanos = workEndedNanos;
     }
 
     /** Notes that a client's request has arrived, or a primary's write on behalf of a client. */
@@ -230,7 +238,14 @@ public final class RecoveryThrottle {
     }
 
     private boolean runsInRounds() {
-        return yields() || latency.intervalNanos() > 0 && mayPause();
+        return yields() || intervalNanos() > 0 && mayPause();
+    }
+
+    private long intervalNanos() {
+        boolean isUrgent = reactor.clock().nanoTime() - urgentUntilNanos < 0;
+        return isUrgent
+                ? 0
+                : (long) (latency.intervalNanos() * Math.min(1, settings.get().pauseRatio()));
     }
 
     private boolean mayPause() {
@@ -264,6 +279,9 @@ public final class RecoveryThrottle {
             ThrottledRecoveryBatch now = runsInRounds() && round == null ? beginRound() : round;
             int before = active;
             RecoveringPg next = waitingPgs.removeFirst();
+            if (latency.intervalNanos() > 0 && (next.isForced() || next.isEndangered())) {
+                urgentUntilNanos = reactor.clock().nanoTime() + ROUND_TIMEOUT.toNanos();
+            }
             long bytes = next.start(Math.min(freeSlots(), settings.get().maxSingleStart()));
             count(next);
             started += Math.max(0, active - before);
@@ -301,7 +319,7 @@ public final class RecoveryThrottle {
                         ? (long) ((elapsed - over.settledNanos) * settings.get().pauseRatio())
                         : 0;
                 boolean hasCopied = over.objectsLeft < settings.get().maxPushObjects();
-                sleep(Duration.ofNanos(hasCopied ? Math.max(pause, latency.intervalNanos() - elapsed) : pause));
+                sleep(Duration.ofNanos(hasCopied ? Math.max(pause, intervalNanos() - elapsed) : pause));
             }
         }
     }

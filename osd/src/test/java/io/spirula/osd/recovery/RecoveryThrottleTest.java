@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the throttle with PGs whose objects take 10 ms each. Simulated time advances only when no task is due. */
 class RecoveryThrottleTest {
@@ -83,6 +85,7 @@ class RecoveryThrottleTest {
         private int left;
         private int active;
         private int neverArrive;
+        private boolean endangered;
 
         FakePg(String name, int left, long bytes, boolean forced) {
             this.name = name;
@@ -126,6 +129,11 @@ class RecoveryThrottleTest {
         @Override
         public boolean isForced() {
             return forced;
+        }
+
+        @Override
+        public boolean isEndangered() {
+            return endangered;
         }
     }
 
@@ -368,5 +376,30 @@ class RecoveryThrottleTest {
         }
         clientsAreServed(() -> 8);
         assertThat(millisFor(pg("a", 1000, 4096))).isEqualTo(1000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, 1, 2980", "true, false, 1, 1000", "false, true, 1, 1000", "false, false, 0.5, 1495"})
+    void urgencyAndTheOptionShortenTheIntervals(boolean forced, boolean endangered, String ratio, long millis) {
+        config.set("osd_recovery_pause_ratio", ratio);
+        clientsAreServed(() -> time.nanos < 5e9 ? 2 : 5);
+        pass(Duration.ofSeconds(7));
+        FakePg pg = new FakePg("a", 1000, 4096, forced);
+        pg.endangered = endangered;
+        throttle.enqueue(pg);
+        assertThat(millisFor(pg)).isEqualTo(millis);
+    }
+
+    @Test
+    void anOldBaselineExpiresAlthoughEveryRequestOverlapsRecovery() {
+        clientsAreServed(() -> {
+            if (time.nanos < 5e9) {
+                return 2;
+            }
+            throttle.peerRecovers();
+            return 5;
+        });
+        pass(Duration.ofMinutes(4));
+        assertThat(millisFor(pg("a", 100, 4096))).isEqualTo(100);
     }
 }
