@@ -1,15 +1,18 @@
 package io.spirula.tools.packaging;
 
+import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.tools.vstart.FreePorts;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.Writer;
+import java.math.BigInteger;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +31,7 @@ final class AotCacheTrainer {
 
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String ENDPOINT = "S3 endpoint";
+    private static final String CERTIFICATE = "gateway.pem";
     private static final String LOG = "training.log";
     /** The caches of the programs that a signal ends, so that their exit codes say nothing. */
     private static final List<String> DAEMONS =
@@ -73,14 +77,14 @@ final class AotCacheTrainer {
         // The monitor records from its first start until the cluster stops.
         run(List.of("vstart", "start", "--dir", cluster, "--osds", "3", "--mds", "1"), work, "vstart ceph-mon");
         record(steps(cluster, work), work);
-        serveS3(gateway("-c", cluster + "/ceph.conf", "-n", "client.admin"), CLUSTER_OBJECTS, List.of(), work);
+        serveS3(gateway(work, "-c", cluster + "/ceph.conf", "-n", "client.admin"), CLUSTER_OBJECTS, List.of(), work);
         record(
                 List.of(
                         List.of("vstart", "stop", "--dir", cluster, "mds.a"),
                         List.of("vstart", "stop", "--dir", cluster, "osd.1", "osd.2"),
                         List.of("vstart", "stop", "--dir", cluster)),
                 work);
-        serveS3(gateway("--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, List.of(), work);
+        serveS3(gateway(work, "--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, List.of(), work);
         trainServer(work);
         for (String program : DAEMONS) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(caches, program + "-[0-9]*.aot")) {
@@ -148,7 +152,8 @@ final class AotCacheTrainer {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String length = "-D" + TrainingLength.PROPERTY + "=" + TrainingLength.IS_BRIEF;
         List<String> command =
-                new ArrayList<>(List.of(java, length, "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, main.getName()));
+                new ArrayList<>(List.of(java, length, "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"));
+        command.addAll(List.of("-cp", CLASS_PATH, main.getName()));
         command.addAll(List.of(arguments));
         return command;
     }
@@ -178,8 +183,13 @@ final class AotCacheTrainer {
         }
     }
 
-    private static List<String> gateway(String... store) {
-        return Stream.concat(Stream.of("radosgw", "--rgw-frontends", "endpoint=127.0.0.1:0"), Stream.of(store))
+    private static List<String> gateway(Path work, String... store) throws IOException {
+        var pem = ServerCertificate.selfSigned("localhost", List.of("127.0.0.1"), Instant.now(), BigInteger.ONE);
+        Path file = Files.writeString(work.resolve(CERTIFICATE), pem.chain());
+        Path key = Files.writeString(work.resolve("gateway.key"), pem.key());
+        String frontends =
+                "endpoint=127.0.0.1:0 ssl_endpoint=127.0.0.1:0 ssl_certificate=" + file + " ssl_private_key=" + key;
+        return Stream.concat(Stream.of("radosgw", "--rgw-frontends", frontends), Stream.of(store))
                 .toList();
     }
 
@@ -202,8 +212,11 @@ final class AotCacheTrainer {
             if (line == null) {
                 throw new IOException(program.getFirst() + " has not started");
             }
-            String endpoint = line.substring(ENDPOINT.length()).strip();
-            run(workload(S3TrainingLoad.class, endpoint, Integer.toString(objects)), work, "");
+            String endpoints = line.substring(ENDPOINT.length()).strip();
+            run(
+                    workload(S3TrainingLoad.class, endpoints, Integer.toString(objects), work + "/" + CERTIFICATE),
+                    work,
+                    "");
             for (List<String> step : further) {
                 run(step, work, "");
             }

@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 
 /**
  * The workload that trains the OSD's AOT cache with what {@code rados bench} does not cover: large objects, small reads
- * and writes within them as librbd sends them, reads of data that is not cached, and large omaps.
+ * and writes within them as librbd sends them, reads of data that is not cached, large omaps, and the secure mode.
  *
  * <p>Each load has a fixed number of operations, so that a busy machine trains as much as an idle one. The JVM
  * optimizes a method after 5,000 to 15,000 calls, and the OSD that records is the primary for a third of the requests.
@@ -43,6 +43,14 @@ final class RadosTrainingLoad {
      *     overwrites
      */
     public static void main(String[] args) {
+        try (Rados secure = Rados.builder()
+                .conf(Path.of(args[0]))
+                .option("ms_client_mode", "secure")
+                .connect()) {
+            RadosTrainingLoad load = new RadosTrainingLoad(secure.ioCtx(args[1]));
+            load.fill();
+            load.readWhole(2 * OBJECTS);
+        }
         try (Rados rados = Rados.builder().conf(Path.of(args[0])).connect()) {
             if (args.length == 2) { // A server has had the other kinds of load through S3.
                 new RadosTrainingLoad(rados.ioCtx(args[1])).image(REPLICATED_OPERATIONS);
@@ -59,10 +67,14 @@ final class RadosTrainingLoad {
     /** Uses the objects as a disk image: with a deep queue, with reads and writes mixed, and one request at a time. */
     private void image(int operations) {
         fill();
-        run(DEPTH / 2, 4 * OBJECTS, i -> pool.read(name(i), 0, OBJECT_BYTES));
+        readWhole(4 * OBJECTS);
         run(DEPTH, operations, this::overwrite);
         run(DEPTH, operations, i -> i % 3 == 0 ? read() : overwrite(i));
         run(1, operations / 12, i -> i % 3 == 0 ? read() : overwrite(i));
+    }
+
+    private void readWhole(int count) {
+        run(DEPTH / 2, count, i -> pool.read(name(i), 0, OBJECT_BYTES));
     }
 
     private void fill() {

@@ -4,10 +4,14 @@ import static io.spirula.tools.s3.S3Client.PAYLOAD;
 import static io.spirula.tools.s3.S3Client.UNSIGNED;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.console.s3.GatewayEndpoint;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.tools.s3.S3Client;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
 
 /**
  * The workload that trains the S3 gateway's AOT caches: small and large objects and bucket listings, in the forms in
@@ -32,10 +37,28 @@ record S3TrainingLoad(S3Client client) {
     /**
      * Runs the S3 workload that trains the gateway's AOT caches.
      *
-     * @param args the gateway's address, and the number of objects
+     * @param args the gateway's addresses, separated by spaces; the number of objects; and the file with its
+     *     certificate
      */
-    public static void main(String[] args) {
-        new S3TrainingLoad(new S3Client(URI.create(args[0]), ACCESS_KEY, SECRET_KEY)).run(Integer.parseInt(args[1]));
+    public static void main(String[] args) throws IOException {
+        SSLContext.setDefault(GatewayEndpoint.trusting(Files.readString(Path.of(args[2]))));
+        for (String address : args[0].split(" ", -1)) {
+            S3TrainingLoad load = new S3TrainingLoad(new S3Client(URI.create(address), ACCESS_KEY, SECRET_KEY));
+            if (address.startsWith("https:")) {
+                load.transfer(Map.of(PAYLOAD, UNSIGNED), TrainingLength.of(32));
+            } else {
+                load.run(Integer.parseInt(args[1]));
+                load.transfer(
+                        Map.of(PAYLOAD, UNSIGNED, "x-amz-server-side-encryption", "AES256"), TrainingLength.of(96));
+            }
+        }
+    }
+
+    /** Writes objects of 2 MiB with the given headers, and reads every other one. */
+    private void transfer(Map<String, String> headers, int objects) {
+        Bytes data = Bytes.zeros(2 << 20);
+        repeat(objects, i -> send("PUT", BUCKET + "/encrypted-" + i, Map.of(), headers, data));
+        repeat(objects / 2, i -> sendWithoutBody(i, "GET", BUCKET + "/encrypted-" + 2 * i, Map.of()));
     }
 
     /** Sends about seven requests for each object. The first failure ends the run with an exception. */
