@@ -45,7 +45,7 @@ record S3TrainingLoad(S3Client client) {
         for (String address : args[0].split(" ", -1)) {
             S3TrainingLoad load = new S3TrainingLoad(new S3Client(URI.create(address), ACCESS_KEY, SECRET_KEY));
             if (address.startsWith("https:")) {
-                load.transfer(Map.of(PAYLOAD, UNSIGNED), TrainingLength.of(32));
+                load.transfer(Map.of(PAYLOAD, UNSIGNED), TrainingLength.of(12));
             } else {
                 load.run(Integer.parseInt(args[1]));
                 load.transfer(
