@@ -127,9 +127,8 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
                     "size",
                     layout.size()));
         }
-        String profile = "server-" + layout.k() + "-" + layout.m();
         return List.of(
-                PoolPlan.setProfile(profile, layout),
+                PoolPlan.setProfile(layout),
                 ClusterCommand.of(
                         "osd pool create",
                         "pool",
@@ -139,7 +138,7 @@ public record LayoutPlan(ClusterState state, Layout layout, String pool) {
                         "pool_type",
                         "erasure",
                         "erasure_code_profile",
-                        profile,
+                        PoolPlan.profileName(layout),
                         "rule",
                         ruleName));
     }

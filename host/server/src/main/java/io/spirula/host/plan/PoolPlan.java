@@ -48,7 +48,6 @@ public final class PoolPlan {
     /** With two disks, either alone must have every write. Ceph's default would accept writes to one copy. */
     private static final ClusterCommand BOTH_COPIES = setOption("osd_pool_default_min_size", 2);
 
-    private static final String PROFILE = "server";
     private static final int FIRST_PGS = 8;
 
     /** The pools that must survive the same losses as the S3 data. */
@@ -76,7 +75,7 @@ public final class PoolPlan {
             settings.add(BOTH_COPIES);
         }
         if (layout.isErasure()) {
-            settings.add(setProfile(PROFILE, layout));
+            settings.add(setProfile(layout));
         }
         Map<String, Integer> pgNums = new LinkedHashMap<>(GatewayPools.pgNums());
         pgNums.put(RBD, FIRST_PGS);
@@ -94,7 +93,7 @@ public final class PoolPlan {
                         "pool_type",
                         "erasure",
                         "erasure_code_profile",
-                        PROFILE));
+                        profileName(layout)));
             } else {
                 // The autoscaler would give even an empty pool 32 PGs, each of which costs memory.
                 int least = List.of(GatewayPools.DATA, GatewayPools.INDEX, RBD).contains(pool) ? pgNum : 1;
@@ -106,12 +105,22 @@ public final class PoolPlan {
         return List.of(settings, pools, properties, List.of(putRecord(LAYOUT, layout)));
     }
 
-    static ClusterCommand setProfile(String name, Layout code) {
+    /** Returns whether the plugin isa is faster, because its factors for a code are the first powers of 2. */
+    private static boolean usesIsa(Layout code) {
+        return code.m() == 2 && code.k() <= 8;
+    }
+
+    /** Returns a name that differs whenever the profile does, because the monitors refuse to change a profile. */
+    static String profileName(Layout code) {
+        return "server-" + code.k() + "-" + code.m() + (usesIsa(code) ? "-isa" : "");
+    }
+
+    static ClusterCommand setProfile(Layout code) {
         List<String> profile = new ArrayList<>(List.of("k=" + code.k(), "m=" + code.m(), "crush-failure-domain=osd"));
-        if (code.m() == 2 && code.k() <= 8) { // The factors are the first powers of 2, which are the cheapest.
+        if (usesIsa(code)) {
             profile.add("plugin=isa");
         }
-        return ClusterCommand.of("osd erasure-code-profile set", "name", name, "profile", profile);
+        return ClusterCommand.of("osd erasure-code-profile set", "name", profileName(code), "profile", profile);
     }
 
     /** Returns whether the next commands depend on the reports of the PGs. */

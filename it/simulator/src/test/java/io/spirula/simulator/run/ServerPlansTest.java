@@ -373,4 +373,21 @@ class ServerPlansTest {
         assertThat(LayoutPlan.unfinished(site.state())).isEmpty();
         assertThat(LayoutPlan.hasHad(site.state(), Layout.forDisks(3))).isTrue();
     }
+
+    @Test
+    void theProfilesOfAnEarlierReleaseDoNotPreventALayout() {
+        Site site = new Site(1, 4, 1, Layout.forDisks(3), 0, 1, 2, 3);
+        site.readAll();
+        List<String> earlier = List.of("k=2", "m=2", "crush-failure-domain=osd");
+        site.run(ClusterCommand.of("osd erasure-code-profile set", "name", "server-2-2", "profile", earlier));
+        Layout code = Layout.parse("2+2");
+
+        for (int step = 0; step < 3; step++) {
+            LayoutPlan.of(site.state(), code).creation().forEach(site::run);
+        }
+
+        PgPool pool = site.pool(LayoutPlan.of(site.state(), code).pool());
+        assertThat(site.cluster.osdMap().erasureCodeProfiles().get(pool.erasureCodeProfile()))
+                .containsEntry("plugin", "isa");
+    }
 }
