@@ -29,6 +29,7 @@ public final class HostedDaemon extends DaemonOwner {
     private final List<NettyReactor> reactors = new CopyOnWriteArrayList<>();
     private volatile Duration longestDelay = Duration.ZERO;
     private volatile boolean hasJoined;
+    private volatile boolean hasMessengers;
 
     /** The daemon's code, which returns when the daemon has stopped and throws if it has failed. */
     public interface Main {
@@ -79,7 +80,12 @@ public final class HostedDaemon extends DaemonOwner {
 
     @Override
     public MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, MessageRegistry messages) {
+        hasMessengers = true;
         return NettyMessenger.factory(reactor, random, messages, NETWORK);
+    }
+
+    boolean hasMessengers() {
+        return hasMessengers;
     }
 
     @Override

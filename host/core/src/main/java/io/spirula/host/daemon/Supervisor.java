@@ -22,12 +22,16 @@ public final class Supervisor {
     private static final Duration USUAL_DELAY_MAX = Duration.ofSeconds(30);
     private static final Duration STABLE_RUN = Duration.ofHours(1);
 
+    /** The time in which a failed daemon's threads end and its peers close their links. Both keep it reachable. */
+    private static final Duration COLLECTION_DELAY = Duration.ofSeconds(1);
+
     private final Supplier<HostedDaemon> owners;
     private final HostedDaemon.Main main;
     private final Thread thread;
     private final CountDownLatch stopRequest = new CountDownLatch(1);
     private final AtomicInteger failures = new AtomicInteger();
     private int failuresAfterJoining;
+    private boolean mayHaveLeftBuffers;
     private volatile @Nullable HostedDaemon running;
     private volatile @Nullable RuntimeException lastFailure;
 
@@ -69,8 +73,9 @@ public final class Supervisor {
             Duration delay = Duration.ZERO;
             while (!stopRequest.await(delay.toSeconds(), TimeUnit.SECONDS)) {
                 delay = runOnce();
-                if (delay.isPositive() && failuresAfterJoining > 0) {
+                if (mayHaveLeftBuffers && !stopRequest.await(COLLECTION_DELAY.toSeconds(), TimeUnit.SECONDS)) {
                     System.gc(); // Returns the pooled buffers of the failed daemon, which the others need.
+                    delay = delay.minus(COLLECTION_DELAY);
                 }
             }
         } catch (InterruptedException e) {
@@ -85,6 +90,7 @@ public final class Supervisor {
         long began = System.nanoTime();
         RuntimeException why = stopRequest.getCount() == 0 ? null : daemon.run(main);
         running = null;
+        mayHaveLeftBuffers = why != null && daemon.hasMessengers();
         if (why == null) {
             return Duration.ZERO;
         }
