@@ -104,7 +104,8 @@ final class NettyLink extends ChannelInboundHandlerAdapter
             return;
         }
         if (chunk != null) {
-            to.write(chunk, to.voidPromise());
+            // Pooled ranges may alternate with others, each of which would otherwise keep a whole chunk.
+            to.write(chunk.capacity(chunk.writerIndex()), to.voidPromise());
             chunk = null;
         }
         to.write(ranges, to.voidPromise());

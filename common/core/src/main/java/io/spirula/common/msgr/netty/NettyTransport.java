@@ -42,7 +42,7 @@ public final class NettyTransport implements Transport {
      */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
-    /** Half of a pool is for blocks of 4 MiB, of which an upload needs nine. */
+    /** The memory for two uploads, each of which needs nine blocks of 4 MiB. */
     private static final long UPLOAD_BYTES = 80 << 20;
 
     private static final DataBufferPool UPLOAD_BUFFERS = DataBufferPool.of(UPLOAD_BYTES);

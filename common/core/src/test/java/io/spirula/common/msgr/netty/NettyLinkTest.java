@@ -16,8 +16,11 @@ import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalIoHandler;
 import io.netty.channel.local.LocalServerChannel;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.msgr.Transport;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.NotYetConnectedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,5 +132,28 @@ class NettyLinkTest {
         } finally {
             loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
         }
+    }
+
+    @Test
+    void anObjectWithOneShardOnTheHeapTakesNoMoreMemoryThanItsSize() {
+        int shardBytes = 64 << 10;
+        Bytes pooled = PooledBuffer.wrap(ByteBuffer.allocateDirect(shardBytes), null, () -> {});
+        Bytes object = ScatteredBytes.of(2 * shardBytes, List.of(Bytes.zeros(shardBytes), pooled), ranges -> {
+            for (int at = 0; at < shardBytes; at += 4096) {
+                ranges.at(0, at, 4096);
+                ranges.at(1, at, 4096);
+            }
+        });
+        NettyLink link = new NettyLink(reactor, handler);
+        EmbeddedChannel channel = new EmbeddedChannel(link);
+
+        link.write(object);
+        link.flush();
+
+        assertThat(channel.outboundMessages().stream()
+                        .mapToInt(part -> ((ByteBuf) part).capacity())
+                        .sum())
+                .isEqualTo(object.size());
+        channel.finishAndReleaseAll();
     }
 }
