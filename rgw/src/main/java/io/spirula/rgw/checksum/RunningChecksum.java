@@ -4,8 +4,7 @@ import com.dynatrace.hash4j.hashing.HashStream128;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.HashValue128;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.PooledBuffer;
-import java.lang.ref.Reference;
+import io.spirula.common.encoding.ScatteredBytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -33,20 +32,19 @@ public interface RunningChecksum {
 
             @Override
             public void update(Bytes piece) {
-                ByteBuffer view = PooledBuffer.view(piece);
+                ScatteredBytes.visit(piece, this::add);
+            }
+
+            private void add(ByteBuffer view, int from, int length) {
                 if (!view.isDirect()) {
-                    input.update(state, piece.backingArray(), piece.backingOffset(), piece.size());
+                    input.update(state, view.array(), view.arrayOffset() + from, length);
                     return;
                 }
                 part = part.length > 0 ? part : new byte[8 << 10];
-                try {
-                    while (view.hasRemaining()) {
-                        int length = Math.min(part.length, view.remaining());
-                        view.get(part, 0, length);
-                        input.update(state, part, 0, length);
-                    }
-                } finally {
-                    Reference.reachabilityFence(piece); // Otherwise the buffer could return to its pool early.
+                for (int done = 0; done < length; done += part.length) {
+                    int count = Math.min(part.length, length - done);
+                    view.get(from + done, part, 0, count);
+                    input.update(state, part, 0, count);
                 }
             }
 

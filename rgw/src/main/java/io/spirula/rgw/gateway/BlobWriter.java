@@ -1,6 +1,7 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteAccumulator;
@@ -225,6 +226,7 @@ final class BlobWriter {
                         : writeBlob(expectedLength))
                 .whenComplete((written, error) -> {
                     plaintext.release();
+                    PooledBuffer.discard(rest);
                     source.close();
                 });
     }
@@ -438,6 +440,9 @@ final class BlobWriter {
         return AsyncLoop.whileTrue(() -> {
             int fitting = Math.min(rest.size(), limit - piece.size());
             piece.add(rest.slice(0, fitting));
+            if (fitting == rest.size()) {
+                PooledBuffer.discard(rest);
+            }
             rest = rest.slice(fitting, rest.size() - fitting);
             storedSize += fitting;
             if (piece.size() == limit && !(peeks && rest.isEmpty()) || ended) {

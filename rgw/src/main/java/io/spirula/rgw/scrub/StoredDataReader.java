@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.env.Futures;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.FutureFailures;
@@ -132,7 +133,7 @@ public record StoredDataReader(GatewayStorageLayer gateway, Bucket bucket) {
                 .read(read.blob.id(), read.piece, read.offset, read.length)
                 .thenAccept(data -> {
                     PooledBuffer.retain(data);
-                    crc.update(data.asReadOnlyBuffer());
+                    ScatteredBytes.visit(data, (view, from, length) -> crc.update(view.slice(from, length)));
                     PooledBuffer.release(data);
                     if (data.size() != read.length) {
                         throw new StoreException(

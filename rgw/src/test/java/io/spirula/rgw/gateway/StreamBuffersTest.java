@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.tenant.ThrottleLedger;
@@ -268,5 +271,33 @@ class StreamBuffersTest {
                 .isInstanceOf(S3Exception.class);
 
         assertThat(memory.of(() -> "other").upload(PIECE, UNKNOWN).pieceBytes()).isEqualTo(PIECE / 4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aCopyReadsItsSourcesShardsInPlaceAndReturnsThem(boolean encrypts) {
+        ObjectDataContext store = new ObjectDataContext(
+                new MemoryStore(),
+                () -> StorageClassPlacement.of(Map.of()),
+                new StreamBuffers(1 << 20, ledger),
+                WorkerPool.NONE,
+                new BackgroundTasks(new FixedClock()));
+        DataBufferPool pool = DataBufferPool.of(1 << 20);
+        Bytes data = random(700_000);
+        Bytes pooled = requireNonNull(pool.acquire(600_000));
+        ScatteredBytes.gather(data.slice(0, 600_000), PooledBuffer.view(pooled));
+        Bytes source = ScatteredBytes.join(List.of(pooled, data.slice(600_000, 100_000)));
+        RunningChecksum expected = ChecksumAlgorithm.MD5.start();
+        expected.update(data);
+
+        BlobWriter.WriteResult written = writer(
+                        store, source, encrypts ? new DataKey(random(DataKey.BYTES)).cipher("") : null)
+                .write(data.size(), 0, CompletableFuture::completedFuture)
+                .join();
+
+        assertThat(written.md5()).isEqualTo(expected.value().hex());
+        assertThat(pool.usedBytes()).isZero();
+        assertThatThrownBy(source::toArray, "the source has a copy on the heap")
+                .isInstanceOf(IllegalStateException.class);
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.common.stream;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.encoding.ScatteredBytes;
 import java.lang.reflect.Method;
 import java.nio.Buffer;
 import java.nio.ByteBuffer;
@@ -52,6 +53,7 @@ public final class ByteAccumulator {
         return AsyncLoop.whileTrue(() -> source.next().thenApply(piece -> {
                     check.accept(all.size + piece.size());
                     all.add(piece);
+                    PooledBuffer.discard(piece);
                     return !piece.isEmpty();
                 }))
                 .thenApply(x -> all.toBytes());
@@ -66,7 +68,7 @@ public final class ByteAccumulator {
         return PooledBuffer.view(buffer).slice(size, buffer.size() - size);
     }
 
-    /** Appends a piece. One that was put into the {@link #space} is not copied. */
+    /** Appends a piece, which stays the caller's. One that was put into the {@link #space} is not copied. */
     public void add(Bytes piece) {
         if (piece.isEmpty()) {
             return;
@@ -79,7 +81,7 @@ public final class ByteAccumulator {
                 PooledBuffer.release(buffer);
                 buffer = larger;
             }
-            space().put(PooledBuffer.view(PooledBuffer.keep(piece))); // A pooled piece thereby returns to its pool.
+            ScatteredBytes.gather(piece, space());
         }
         size = end;
         PooledBuffer.filled(buffer, size);
@@ -87,9 +89,11 @@ public final class ByteAccumulator {
 
     private boolean isInSpace(Bytes piece) {
         ByteBuffer space = space();
+        ByteBuffer view = piece.isOnHeap() ? PooledBuffer.view(piece) : PooledBuffer.directView(piece);
         try { // Memory segments are equal if their starts are.
-            return piece.size() <= space.remaining()
-                    && SEGMENT_OF.invoke(null, PooledBuffer.view(piece)).equals(SEGMENT_OF.invoke(null, space));
+            return view != null
+                    && piece.size() <= space.remaining()
+                    && SEGMENT_OF.invoke(null, view).equals(SEGMENT_OF.invoke(null, space));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

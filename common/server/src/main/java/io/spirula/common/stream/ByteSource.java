@@ -16,7 +16,8 @@ public interface ByteSource {
 
     /**
      * Returns the next piece, whose size the source chooses, and an empty piece at the end of the stream and at each
-     * call after it. The caller waits for the result before the next call. After a failure, the stream fails again.
+     * call after it. The caller waits for the result before the next call. After a failure, the stream fails again. The
+     * caller may return a piece to its {@linkplain PooledBuffer pool}, so the source must not use its buffer again.
      */
     CompletableFuture<Bytes> next();
 
