@@ -121,7 +121,7 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
     /** Copies pooled bytes as the kernel does, which leaves no copy with their sender. */
     private static Bytes copy(Bytes bytes) {
         ByteBuffer copy = ByteBuffer.allocate(bytes.size());
-        ScatteredBytes.visit(bytes, (view, from, length) -> copy.put(view.slice(from, length)));
+        ScatteredBytes.gather(bytes, copy);
         return Bytes.wrap(copy.array());
     }
 
@@ -141,10 +141,12 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
         } else {
             sendSplit(Bytes.concat(unflushed));
         }
-        dropUnflushed();
+        unflushed.clear();
+        unflushedBytes = 0;
     }
 
     private void dropUnflushed() {
+        unflushed.forEach(PooledBuffer::discard);
         unflushed.clear();
         unflushedBytes = 0;
     }
@@ -246,6 +248,7 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
     }
 
     private void dropInFlight() {
+        inFlight.forEach(segment -> segment.pieces.forEach(PooledBuffer::discard));
         inFlight.clear();
         arrivalEvent++;
     }
@@ -376,6 +379,7 @@ final class SimSocket implements Transport.ByteStreamConnection, Transport.ByteS
     private void die() {
         dead = true;
         dropUnflushed();
+        unread.forEach(PooledBuffer::discard);
         unread.clear();
         transport.forget(this);
         peer().scheduleArrival(); // The peer's segments now cause an event on its own host.

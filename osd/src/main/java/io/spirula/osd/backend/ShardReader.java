@@ -662,7 +662,6 @@ public final class ShardReader {
             }
             Map<Integer, Bytes> result = new TreeMap<>();
             for (int shard : read.wanted) {
-
                 int there = Math.clamp(layout.shardSize(shard, read.target.info.size()) - read.offset, 0, read.length);
                 result.put(
                         shard,

@@ -78,9 +78,7 @@ public final class PooledBuffer extends OffHeapOrScatteredBytes {
             return share(bytes);
         }
         ByteBuffer copy = ByteBuffer.allocate(bytes.size());
-        ScatteredBytes.visit(
-                bytes,
-                (view, from, length) -> copy.put(view.limit(from + length).position(from)));
+        ScatteredBytes.gather(bytes, copy);
         int[] sums = bytes.knownSums();
         return sums == null ? Bytes.wrap(copy.array()) : Bytes.wrap(copy.array(), sums);
     }

@@ -267,8 +267,8 @@ final class ReadPlan {
             readInPlace(io, inPlace, loan.buffer());
             readDirect(io, copied, out);
             return PooledBuffer.wrap(out, addFromMemory(out), loan.giveBack());
-        } catch (RuntimeException e) {
-            loan.giveBack().run();
+        } catch (RuntimeException | Error e) {
+            loan.giveBack().run(); // The pool outlives this OSD, and no garbage collection returns a loan.
             throw e;
         }
     }
