@@ -113,9 +113,7 @@ class NettyMessengerTest {
                 .filter(one ->
                         PooledBuffer.view(((RawMessage) one).payload().data()).isDirect())
                 .count();
-        assertThat(lent)
-                .as("all data of more than 32 KiB and up to 8 MiB")
-                .isEqualTo(24);
+        assertThat(lent).as("all data of more than 32 KiB and up to 8 MiB").isEqualTo(24);
         assertThat(back).isEqualTo(sent);
     }
 
