@@ -103,6 +103,7 @@ class AsyncStyleTest {
                         // These complete a future that a caller waits for.
                         "ResponseKeepAlive",
                         "RowUpdateQueues",
+                        "ShardReadBatcher",
                         "ShardWriteBatcher",
                         "UserLane",
                         // These release memory or a timer when a request's future has ended.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
@@ -195,11 +196,13 @@ class RocksExtentStoreFactoryTest extends ObjectStoreContract {
         commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, data)));
         commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 65_536, data.slice(65_536, 65_536))));
         List<Bytes> kept = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
+        long most = Runtime.getRuntime().maxMemory() / 8 / data.size();
+        do {
             kept.add(readForClient(16_384, 0));
-        }
+        } while (isLent(kept.getLast()) && kept.size() < most);
 
-        assertThat(kept).filteredOn(RocksExtentStoreFactoryTest::isLent).hasSize(16);
+        assertThat(isLent(kept.getFirst())).isTrue();
+        assertThat(isLent(kept.getLast())).as("the process's pool has run out").isFalse();
         assertThat(kept).containsOnly(data.slice(16_384, data.size() - 16_384));
         assertThat(isLent(readForClient(0, 0)))
                 .as("the comparison has given the buffers back")
@@ -216,9 +219,11 @@ class RocksExtentStoreFactoryTest extends ObjectStoreContract {
     void aDamagedBlockIsNotLent() throws IOException {
         commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 0, pattern(1, 1 << 20))));
         flip(900_000);
+        long usedBytes = DataBufferPool.SHARED.usedBytes();
         for (int i = 0; i < 20; i++) {
             assertThat(kindOf(() -> readForClient(0, 0))).isEqualTo(StoreException.Kind.DAMAGED);
         }
+        assertThat(DataBufferPool.SHARED.usedBytes()).isLessThanOrEqualTo(usedBytes);
         assertThat(isLent(readForClient(0, 1 << 19))).isTrue();
     }
 
