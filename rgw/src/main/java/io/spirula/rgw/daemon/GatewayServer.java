@@ -28,6 +28,7 @@ import io.spirula.rgw.kafka.KafkaSender;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.notification.NotificationEventQueue;
 import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.s3.RequestTargetParser;
@@ -133,6 +134,11 @@ public final class GatewayServer implements AutoCloseable {
                 () -> gateway.garbageCollector().postponeForDownloads(gateway.garbageDelay()));
         if (gateway.store().cluster().isPresent()) {
             repeat("update the copy of the metadata", METADATA_COPY_PAUSE, gateway::maintainMetadataCopy);
+            PackedBodyCache bodies = gateway.enablePackedBodyCache();
+            repeat(
+                    "expire cached bodies",
+                    PackedBodyCache.LIFETIME,
+                    () -> CompletableFuture.runAsync(bodies::expire, reactor));
         }
         repeat("read the pools of the storage classes", PlacementLease.RENEWAL, gateway::refreshPlacement);
         LogObjectWriter logs = new LogObjectWriter(gateway, new Authorizer());

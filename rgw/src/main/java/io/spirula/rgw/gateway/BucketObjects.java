@@ -15,6 +15,7 @@ import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreFormat;
@@ -40,6 +41,7 @@ public final class BucketObjects {
     private final BucketIndex index;
     private final QuotaEnforcer quotas;
     private final ActiveDownloads downloads;
+    private final PackedBodyCache packedBodies;
     private final Function<String, CompletableFuture<Boolean>> packRoom;
     private final @Nullable User sender;
     private @Nullable Origin origin;
@@ -77,6 +79,7 @@ public final class BucketObjects {
             BucketIndex index,
             QuotaEnforcer quotas,
             ActiveDownloads downloads,
+            PackedBodyCache packedBodies,
             Function<String, CompletableFuture<Boolean>> packRoom,
             @Nullable User sender) {
         this.packRoom = packRoom;
@@ -85,6 +88,7 @@ public final class BucketObjects {
         this.index = index;
         this.quotas = quotas;
         this.downloads = downloads;
+        this.packedBodies = packedBodies;
         this.sender = sender;
     }
 
@@ -93,7 +97,7 @@ public final class BucketObjects {
      * the attribute {@link ObjectAttributeNames#IMPORTED}. It never replaces a version that a client has written.
      */
     public BucketObjects importing(Origin from) {
-        BucketObjects view = new BucketObjects(store, bucket, index, quotas, downloads, packRoom, sender);
+        BucketObjects view = new BucketObjects(store, bucket, index, quotas, downloads, packedBodies, packRoom, sender);
         view.origin = from;
         return view;
     }
@@ -104,8 +108,8 @@ public final class BucketObjects {
      * one that came after the check.
      */
     public BucketObjects requiring(Supplier<CompletableFuture<Void>> check) {
-        BucketObjects view =
-                new BucketObjects(store, bucket, index.guardedBy(check), quotas, downloads, packRoom, sender);
+        BucketObjects view = new BucketObjects(
+                store, bucket, index.guardedBy(check), quotas, downloads, packedBodies, packRoom, sender);
         view.origin = origin;
         return view;
     }
@@ -201,7 +205,7 @@ public final class BucketObjects {
      * Fails with {@link VersionReplacedException} if the version is gone.
      */
     public CompletableFuture<Bytes> smallBody(Bytes key, ObjectVersion version) {
-        return new ObjectDataReader(store, index, downloads, bucket.table()).smallBody(key, version);
+        return new ObjectDataReader(store, index, downloads, packedBodies, bucket.table()).smallBody(key, version);
     }
 
     /** Runs a write with its object count and size reserved against the quotas; see {@link QuotaEnforcer#upload}. */
@@ -292,7 +296,8 @@ public final class BucketObjects {
         if ((dataKey != null) != (version.attribute(ObjectAttributeNames.ENCRYPTION) != null)) {
             throw new IllegalArgumentException("encrypted data needs its key");
         }
-        return new ObjectDataReader(store, index, downloads, bucket.table()).read(key, version, dataKey, from, length);
+        return new ObjectDataReader(store, index, downloads, packedBodies, bucket.table())
+                .read(key, version, dataKey, from, length);
     }
 
     /** Returns the parts of a version, or an empty list if it was not uploaded in parts. */

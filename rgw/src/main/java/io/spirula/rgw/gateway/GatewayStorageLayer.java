@@ -16,6 +16,7 @@ import io.spirula.rgw.message.AccessDeniedLog;
 import io.spirula.rgw.pack.PackIntake;
 import io.spirula.rgw.pack.PackNotingTable;
 import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.pack.SlotBacktraces;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.CachedTable;
@@ -76,6 +77,9 @@ public final class GatewayStorageLayer {
     /** The size of the cache of users, buckets and settings, for all reactors together. */
     private static final long CACHE_BYTES = 32 << 20;
 
+    /** The largest size of the {@link PackedBodyCache}. */
+    private static final long PACKED_BODIES_BYTES = 64 << 20;
+
     /**
      * The memory budget for upload buffers is the heap size divided by this number. Downloads, and writes in flight to
      * the store, need as much memory again.
@@ -103,6 +107,7 @@ public final class GatewayStorageLayer {
     private final QuotaEnforcer quotas;
     private final RowUpdateQueues queues;
     private final ActiveDownloads downloads;
+    private final PackedBodyCache packedBodies;
     private final UsageLog usageLog;
     private final AccessDeniedLog denials;
     private final ThrottleLedger tenants;
@@ -168,6 +173,7 @@ public final class GatewayStorageLayer {
         this.encryption = encryption;
         this.global = global;
         this.downloads = main == null ? new ActiveDownloads(clock) : main.downloads;
+        this.packedBodies = main == null ? new PackedBodyCache(clock) : main.packedBodies;
         this.denials = main == null ? new AccessDeniedLog(clock) : main.denials;
         this.usageLog = new UsageLog(store.table(ROOT), clock);
         this.quotas = main != null
@@ -259,6 +265,12 @@ public final class GatewayStorageLayer {
     /** Turns on the cache of users, buckets and settings. Short-lived tools leave it off. */
     public void enableCache() {
         root.enableCache(Math.min(CACHE_BYTES, gatewayHeapBytes / 8) / reactors);
+    }
+
+    /** Turns on the cache of packed bodies for all reactors, and returns it. */
+    public PackedBodyCache enablePackedBodyCache() {
+        packedBodies.setLimit(Math.min(PACKED_BODIES_BYTES, gatewayHeapBytes / 32));
+        return packedBodies;
     }
 
     /** Computes the MD5 of large uploads on these workers from now on, instead of on the reactor. */
@@ -455,7 +467,14 @@ public final class GatewayStorageLayer {
                 () -> zones.journal(bucket),
                 CompletableFuture::allOf);
         return new BucketObjects(
-                data.of(throttle, sender == null), bucket, index, quotas, downloads, this::awaitPackRoom, sender);
+                data.of(throttle, sender == null),
+                bucket,
+                index,
+                quotas,
+                downloads,
+                packedBodies,
+                this::awaitPackRoom,
+                sender);
     }
 
     /**

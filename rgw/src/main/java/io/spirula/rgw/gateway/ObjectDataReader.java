@@ -11,6 +11,7 @@ import io.spirula.rgw.crypt.DecryptedRange;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackStore;
+import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.store.ActiveDownloads;
 import io.spirula.rgw.store.StoreException;
 import java.util.ArrayList;
@@ -23,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param table the name of the bucket index
  */
-record ObjectDataReader(ObjectDataContext store, BucketIndex index, ActiveDownloads downloads, String table) {
+record ObjectDataReader(
+        ObjectDataContext store, BucketIndex index, ActiveDownloads downloads, PackedBodyCache cache, String table) {
     CompletableFuture<ByteSource> read(
             Bytes key, ObjectVersion version, @Nullable DataKey dataKey, long from, long length) {
         return switch (version.unpacked().content().place()) {
             case NONE -> CompletableFuture.completedFuture(ByteSource.EMPTY);
             case INLINE, PACKED ->
-                smallBody(key, version).thenApply(data -> inline(data, version, dataKey, from, length));
+                cachedSmallBody(key, version).thenApply(data -> inline(data, version, dataKey, from, length));
             case BLOB -> {
                 List<BlobRef> blob = List.of(
                         java.util.Objects.requireNonNull(version.content().blob()));
@@ -46,6 +48,20 @@ record ObjectDataReader(ObjectDataContext store, BucketIndex index, ActiveDownlo
             }
             case PARTS -> index.parts(key, version).thenApply(parts -> ofParts(key, parts, dataKey, from, length));
         };
+    }
+
+    private CompletableFuture<Bytes> cachedSmallBody(Bytes key, ObjectVersion version) {
+        PackSlot slot = version.content().slot();
+        if (slot == null) {
+            return smallBody(key, version);
+        }
+        Bytes cached = cache.find(slot);
+        return cached != null
+                ? completedFuture(cached)
+                : smallBody(key, version).thenApply(body -> {
+                    cache.offer(slot, body);
+                    return body;
+                });
     }
 
     /**

@@ -2,6 +2,7 @@ package io.spirula.simulator.run;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.JsonFormatter;
@@ -26,6 +27,7 @@ import io.spirula.rgw.pack.PackNote;
 import io.spirula.rgw.pack.PackSlot;
 import io.spirula.rgw.pack.PackStore;
 import io.spirula.rgw.pack.PackTask;
+import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.pack.SlotBacktraces;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.PackSettings;
@@ -281,6 +283,57 @@ class PackTest {
 
         assertExactlyTheStoredObjects();
         deleteAllAndAssertEmptyPool();
+    }
+
+    @Test
+    void aHotObjectTakesOneReadAndIsNeverStale() {
+        Gateway reader = new Gateway();
+        reader.layer.enablePackedBodyCache();
+        for (int version = 0; version < 2; version++) {
+            putAndPack(1);
+            int uncached = callsOfGet(reader, "key10");
+            assertThat(callsOfGet(reader, "key10")).isEqualTo(uncached - 1);
+        }
+
+        delete("key10");
+        assertThat(get(reader.client.send("GET", "/bkt/key10", Bytes.EMPTY)).status())
+                .isEqualTo(404);
+    }
+
+    @Test
+    void aFullCacheKeepsItsBodiesUntilTheyExpire() {
+        s3.layer.enablePackedBodyCache().setLimit(3 * SIZE / 2);
+        putAndPack(2);
+        int uncached = callsOfGet(s3, "key10");
+        assertThat(Stream.of("key11", "key11", "key10").map(key -> callsOfGet(s3, key)))
+                .containsExactly(uncached, uncached, uncached - 1);
+
+        simulation.runFor(PackedBodyCache.LIFETIME);
+
+        assertThat(Stream.of("key11", "key11", "key10").map(key -> callsOfGet(s3, key)))
+                .containsExactly(uncached, uncached - 1, uncached);
+    }
+
+    @Test
+    void aCachedBodyDoesNotHideALostPackFromScrubs() {
+        s3.layer.enablePackedBodyCache();
+        putAndPack(1);
+        ok("GET", "/bkt/key10", "");
+        ObjectVersion version = find("key10");
+
+        get(new PackStore(s3.layer.store())
+                .remove(requireNonNull(version.content().slot()).pack()));
+
+        assertThatThrownBy(() -> get(s3.layer.objects(bucket()).smallBody(Bytes.of("key10"), version)))
+                .hasMessageContaining("damaged or lost");
+    }
+
+    /** Checks the contents of an object, and returns the number of the store's calls for that. */
+    private int callsOfGet(Gateway gateway, String key) {
+        int before = gateway.counter.calls();
+        assertThat(get(gateway.client.send("GET", "/bkt/" + key, Bytes.EMPTY)).body())
+                .isEqualTo(stored.get(key));
+        return gateway.counter.calls() - before;
     }
 
     @Test
