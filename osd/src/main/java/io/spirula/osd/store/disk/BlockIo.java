@@ -37,9 +37,9 @@ public final class BlockIo {
 
     /**
      * The size of the hash table of recent large reads. It is a prime, so that regularly spaced addresses spread
-     * evenly.
+     * evenly. Addresses that share a slot never count as repeated, so it has many more slots than usually are hot.
      */
-    private static final int RECENT_READS = 509;
+    private static final int RECENT_READS = 4093;
 
     public final BlockFile file;
 
