@@ -460,6 +460,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         Futures.whenDone(rest, (x, error) -> {
             body = null;
+            writer = null;
             if (error != null || !keep || isClosing) {
                 NettyChannels.close(context);
             } else if (arrived.isEmpty()) {

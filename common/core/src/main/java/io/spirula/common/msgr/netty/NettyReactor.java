@@ -1,5 +1,6 @@
 package io.spirula.common.msgr.netty;
 
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -56,6 +57,13 @@ public final class NettyReactor implements Reactor, AutoCloseable {
      */
     private static final long TASK_QUANTUM_MS = 1;
 
+    /**
+     * The number of ready sockets after which tasks get their turn; the kernel reports the others next. Without a
+     * limit, an overloaded daemon begins thousands of requests before it ends one, and each garbage collection copies
+     * them all.
+     */
+    static final int SOCKETS_PER_ITERATION = 64;
+
     private final EventLoop loop;
     private final boolean epoll;
     private final Consumer<Throwable> onFailure;
@@ -67,7 +75,9 @@ public final class NettyReactor implements Reactor, AutoCloseable {
     private NettyReactor(String name, boolean epoll, Consumer<Throwable> onFailure) {
         this.epoll = epoll;
         this.onFailure = onFailure;
-        IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        IoHandlerFactory handlers = epoll
+                ? EpollIoHandler.newFactory(SOCKETS_PER_ITERATION, DefaultSelectStrategyFactory.INSTANCE)
+                : NioIoHandler.newFactory();
         ThreadFactory named = new DefaultThreadFactory(name, true);
         ThreadFactory remembered = task -> thread = named.newThread(() -> {
             try {
