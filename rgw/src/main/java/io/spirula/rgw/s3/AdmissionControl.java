@@ -53,6 +53,12 @@ final class AdmissionControl {
      */
     private static final long LOCAL_DOWNLOADS_BYTES = 16 << 20;
 
+    /**
+     * The number of one user's running small uploads, which fill one write of an index shard. Further ones would only
+     * conflict with each other, and be copied by each garbage collection.
+     */
+    private static final int SMALL_UPLOADS = 128;
+
     private static final int MAX_USERS = 10_000;
     private static final int REQUEST_BYTES = 56 << 10;
     private static final int SHORT_ANSWER_BYTES = 16 << 10;
@@ -73,6 +79,7 @@ final class AdmissionControl {
             SharedBudget.Account spare,
             SharedBudget.Account documents,
             TransferQueue uploads,
+            TransferQueue smallUploads,
             TransferQueue downloads) {}
 
     /**
@@ -178,6 +185,7 @@ final class AdmissionControl {
     private final Reactor reactor;
     private final Function<String, UserLane> lanes;
     private final SharedBudget uploads;
+    private final SharedBudget smallUploads;
     private final SharedBudget downloads;
     private final SharedBudget documents;
     private final SharedBudget.Account anonymousDocuments;
@@ -193,6 +201,8 @@ final class AdmissionControl {
         long downloadsBytes = hasLocalStore ? Math.min(transfersBytes, LOCAL_DOWNLOADS_BYTES) : transfersBytes;
         lanes = UserLane.factory(reactor, ledger);
         uploads = new SharedBudget("uploads", transfersBytes, SharedBudget.Rule.SEPARATE, ledger);
+        smallUploads = new SharedBudget(
+                "uploads", SMALL_UPLOADS * (long) SHORT_ANSWER_BYTES, SharedBudget.Rule.SEPARATE, ledger);
         downloads = new SharedBudget("downloads", downloadsBytes, SharedBudget.Rule.SEPARATE, ledger);
         documents = BufferedBody.newBudget(heapBytes, ledger);
         anonymousDocuments = documents.newAccount("anonymous");
@@ -222,6 +232,7 @@ final class AdmissionControl {
                         pool.spare.newAccount(user),
                         sender.user() == null ? anonymousDocuments : documents.newAccount(user),
                         new TransferQueue(reactor, uploads.newAccount(user)),
+                        new TransferQueue(reactor, smallUploads.newAccount(user)),
                         new TransferQueue(reactor, downloads.newAccount(user))));
         if (sender.user() != null || !target.isService()) { // A proxy's health checks are not contention.
             share.lane.compete();
@@ -239,12 +250,15 @@ final class AdmissionControl {
             boolean isDocument,
             Function<AdmittedRequest, CompletableFuture<Response>> work) {
         boolean isRead = sender.request().isRead();
-        TransferQueue.Transfer transfer = (isRead ? share.downloads : share.uploads).newTransfer();
+        boolean isLong = isLongUpload(sender);
+        TransferQueue.Transfer transfer =
+                (isRead ? share.downloads : isLong ? share.uploads : share.smallUploads).newTransfer();
         AdmittedRequest ticket = new AdmittedRequest(share, lease, transfer, isRead && !isDocument);
         Supplier<CompletableFuture<Response>> execute =
                 () -> share.lane.run(() -> work.apply(ticket).thenApply(ticket::count));
-        CompletableFuture<Response> answer = !isDocument && isLongUpload(sender)
-                ? transfer.start(sender.length()).thenCompose(unused -> execute.get())
+        CompletableFuture<Response> answer = !isDocument
+                        && (isLong || sender.request().method().equals("PUT"))
+                ? transfer.start(isLong ? sender.length() : SHORT_ANSWER_BYTES).thenCompose(unused -> execute.get())
                 : execute.get();
         return answer.exceptionallyCompose(error -> {
                     transfer.end();

@@ -100,6 +100,21 @@ class TransferAdmissionTest {
     }
 
     @Test
+    void smallUploadsHaveAQueueOfTheirOwn() {
+        var answers = Stream.generate(() -> upload("alice", 0)).limit(200).toList();
+        assertThat(storing).hasSize(128);
+
+        storing.getFirst().complete(Response.of(200));
+        reactor.advance(Duration.ZERO);
+        assertThat(answers.getFirst()).isCompleted();
+        assertThat(storing).hasSize(129);
+
+        assertThat(upload("alice", LARGE)).isNotDone();
+        assertThat(upload("bob", 4096)).isNotDone();
+        assertThat(storing).hasSize(131);
+    }
+
+    @Test
     void aClientThatDoesNotReadHoldsUpNoDownload() {
         for (int i = 0; i < 4; i++) {
             assertThat(download(CompletableFuture.completedFuture(Bytes.of("unsent")))
