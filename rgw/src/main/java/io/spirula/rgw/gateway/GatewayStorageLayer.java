@@ -490,12 +490,7 @@ public final class GatewayStorageLayer {
             return index;
         }
         Table noting = new PackNotingTable(
-                index,
-                store,
-                BucketIndexEntry.SMALL_VERSIONS,
-                clock,
-                names.random(),
-                version -> packIntake().add(bucketId, version));
+                index, store, BucketIndexEntry.SMALL_VERSIONS, clock, names.random(), bucketId, this::packIntake);
         return new BacktraceKeepingTable(
                 new ClaimRevokingTable(noting, backtraces.get().driver()), backtraces.get(), background());
     }

@@ -10,6 +10,9 @@ public interface PackIntake {
         public void add(String bucketId, PackNote.Unpacked version) {}
 
         @Override
+        public void removed(String bucketId, String storageClass) {}
+
+        @Override
         public boolean hasRoom(String storageClass) {
             return true;
         }
@@ -21,6 +24,9 @@ public interface PackIntake {
     };
 
     void add(String bucketId, PackNote.Unpacked version);
+
+    /** Reports that a small version has been replaced or deleted before it was packed. */
+    void removed(String bucketId, String storageClass);
 
     /** Returns whether the backlog for the pool of a storage class is below its limit. */
     boolean hasRoom(String storageClass);

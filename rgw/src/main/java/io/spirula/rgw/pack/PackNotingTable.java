@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
  * A bucket index whose commits also keep the {@link PackNote}s of their small versions. A change must expect the old
  * value of each version that it writes.
  *
- * @param backlog gets the note of each new small version that may have been committed
+ * @param intake gets the note of each new small version that may have been committed
  */
 public record PackNotingTable(
         Table table,
@@ -30,7 +30,8 @@ public record PackNotingTable(
         SmallVersionFormat format,
         Clock clock,
         RandomGenerator random,
-        Consumer<PackNote.Unpacked> backlog)
+        String bucketId,
+        Supplier<PackIntake> intake)
         implements ForwardingTable {
     private record StoredVersion(SmallVersionFormat.SmallVersion version, int bytes) {}
 
@@ -38,6 +39,7 @@ public record PackNotingTable(
     public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
         Map<String, StoredVersion> before = versions(change, change.expected());
         Map<String, StoredVersion> after = versions(change, change.values());
+        List<String> removedClasses = new ArrayList<>();
         before.forEach((order, old) -> {
             PackSlot slot = old.version.slot();
             boolean stays = after.remove(order) != null;
@@ -45,6 +47,7 @@ public record PackNotingTable(
                 new PackNote.Changed(slot.pack(), random.nextLong()).addTo(change);
             } else if (!stays) {
                 change.remove(PackNote.Unpacked.cell(order));
+                removedClasses.add(old.version.storageClass());
             }
         });
         List<PackNote.Unpacked> added = new ArrayList<>();
@@ -57,7 +60,8 @@ public record PackNotingTable(
         }
         return table.commit(change).whenComplete((held, error) -> {
             if (error != null || held) {
-                added.forEach(backlog);
+                added.forEach(version -> intake.get().add(bucketId, version));
+                removedClasses.forEach(storageClass -> intake.get().removed(bucketId, storageClass));
             }
         });
     }

@@ -72,6 +72,14 @@ public final class Packer implements PackIntake, AutoCloseable {
         }
     }
 
+    @Override
+    public synchronized void removed(String bucketId, String storageClass) {
+        PoolBacklog backlog = backlogs.get(placeOf(storageClass));
+        if (backlog != null) {
+            backlog.countRemoval(bucketId);
+        }
+    }
+
     private String placeOf(String storageClass) {
         String place = gateway.placement().place(storageClass);
         return backlogs.containsKey(place)

@@ -32,6 +32,9 @@ final class PoolBacklog {
         private long dueNanos;
         private long weight;
 
+        /** The number of the bucket's unpacked versions that were removed while this batch filled. */
+        private int removals;
+
         private Batch(String bucketId, long sinceNanos, long dueNanos) {
             this.bucketId = bucketId;
             this.sinceNanos = sinceNanos;
@@ -46,6 +49,13 @@ final class PoolBacklog {
     private final SequencedMap<String, Batch> open = new LinkedHashMap<>();
 
     private final Queue<Batch> full = new ArrayDeque<>();
+
+    /**
+     * The full batches of buckets whose versions are short-lived. They wait until they are due, because removing a
+     * packed version costs several times as much.
+     */
+    private final Queue<Batch> shortLived = new ArrayDeque<>();
+
     private final Queue<Batch> failed = new ArrayDeque<>();
     private final List<Batch> inFlight = new ArrayList<>();
     private final Set<Long> tokens = new HashSet<>();
@@ -69,7 +79,7 @@ final class PoolBacklog {
         }
         Batch last = open.get(bucketId);
         if (last != null && last.weight + version.weight() > settings.packBytes()) {
-            full.add(last);
+            (last.removals > last.versions.size() / 16 ? shortLived : full).add(last);
             open.remove(bucketId);
         }
         Batch batch = open.computeIfAbsent(
@@ -81,6 +91,13 @@ final class PoolBacklog {
         batch.versions.add(version);
         batch.weight += version.weight();
         weight += version.weight();
+    }
+
+    void countRemoval(String bucketId) {
+        Batch batch = open.get(bucketId);
+        if (batch != null) {
+            batch.removals++;
+        }
     }
 
     /** Returns the oldest batch that is ready, or null. The caller must report its outcome. */
@@ -95,6 +112,7 @@ final class PoolBacklog {
         boolean mayRetry = clock.nanoTime() - lastRetryNanos >= retryPauseNanos;
         Batch next = Stream.of(
                         full.stream().limit(1),
+                        shortLived.stream().limit(1).filter(isDue.or(batch -> weight > settings.backlogBytes() / 2)),
                         failed.stream().limit(mayRetry ? 1 : 0).filter(isDue),
                         open.values().stream().limit(1).filter(isDue.or(batch -> !hasRoom())))
                 .flatMap(ready -> ready)
@@ -104,6 +122,8 @@ final class PoolBacklog {
             if (next == failed.peek()) {
                 failed.remove();
                 lastRetryNanos = clock.nanoTime();
+            } else if (next == shortLived.peek()) {
+                shortLived.remove();
             } else if (!open.remove(next.bucketId, next)) {
                 full.remove();
             }
@@ -141,7 +161,7 @@ final class PoolBacklog {
     /** Returns the time for which the oldest version has waited. */
     Duration age() {
         long now = clock.nanoTime();
-        return Duration.ofNanos(Stream.of(open.values(), full, failed, inFlight)
+        return Duration.ofNanos(Stream.of(open.values(), full, shortLived, failed, inFlight)
                 .flatMap(Collection::stream)
                 .mapToLong(batch -> now - batch.sinceNanos)
                 .max()

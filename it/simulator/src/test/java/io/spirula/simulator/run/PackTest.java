@@ -59,6 +59,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the packs of small objects on a simulated cluster. */
@@ -283,6 +284,24 @@ class PackTest {
 
         assertExactlyTheStoredObjects();
         deleteAllAndAssertEmptyPool();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 10000000, true", "5, 10000000, false", "5, 800000, true"})
+    void aFullBatchWaitsForTheDelayOnlyIfItsVersionsAreShortLivedAndTheBacklogIsSmall(
+            int keys, long backlogBytes, boolean isPackedAtOnce) {
+        Duration delay = Duration.ofSeconds(60);
+        var settings =
+                new PackSettings(SETTINGS.packBytes(), delay, backlogBytes, SETTINGS.eraseWithin(), SETTINGS.lease());
+        Packer packer = Packer.start(s3.layer, s3.host, settings);
+
+        IntStream.range(0, 100).forEach(i -> put("key" + i % keys));
+        simulation.runFor(Duration.ofSeconds(2));
+        assertThat(packer.backlogVersions() < 100).isEqualTo(isPackedAtOnce);
+
+        simulation.runFor(delay);
+        assertThat(packer.backlogVersions()).isZero();
+        assertThat(find("key0").content().slot()).isNotNull();
     }
 
     @Test
