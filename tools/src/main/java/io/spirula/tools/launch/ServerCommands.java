@@ -177,7 +177,7 @@ public final class ServerCommands {
             return launch(options.conf(), isVerbose, (process, log) -> Server.run(process, options, log, System.out));
         }
 
-        private ServerOptions options(Map<String, String> environment) {
+        ServerOptions options(Map<String, String> environment) {
             if (memory != null && !memory.matches("[1-9][0-9]{0,6}[MGmg]i?B?")) {
                 throw new ConfigException("--memory needs a whole number of MiB or GiB, such as 768M or 2G");
             }
@@ -199,6 +199,10 @@ public final class ServerCommands {
                 throw new ConfigException("--access-key and --secret-key need the gateway");
             }
             String join = token != null ? token : RootKey.value(environment, "SPIRULA_JOIN_TOKEN");
+            if (port != null && frontends != null && frontends.contains("endpoint=")) {
+                throw new ConfigException("--port listens on all addresses: beside an endpoint of --rgw-frontends,"
+                        + " give another endpoint=ADDRESS:PORT instead");
+            }
             String plain = "port=" + Objects.requireNonNullElse(port, ServerOptions.DEFAULT_PORT);
             return new ServerOptions(
                     directories,
