@@ -7,6 +7,7 @@ import io.spirula.common.http.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,7 @@ class ContendedKeyTest {
         int commits = 0;
         for (; s3.slow.waiting() > 0; commits++) {
             s3.slow.releaseOne();
+            s3.reactor.advance(Duration.ZERO); // Queued uploads start.
         }
         assertThat(puts).extracting(put -> put.join().status()).containsOnly(200);
         assertThat(commits).isLessThan(2 * puts.size());
