@@ -95,6 +95,25 @@ class UndoneWriteTest extends ErasureScenario {
     }
 
     @Test
+    void theWriteDoesNotReturnAfterTheRemovalOfItsPg() {
+        create(false, false);
+        SimOsd osd = osd(0);
+        CollectionId collection = collection(0);
+        ObjectId object = object();
+        MemoryStore.DiskImage divergent = diverge(osd);
+        writeOthers(1);
+        command("{\"prefix\":\"osd pool set\",\"pool\":\"e\",\"var\":\"size\",\"val\":\"2\"}");
+        command("{\"prefix\":\"osd out\",\"ids\":[\"" + osd.id() + "\"]}");
+        osd.restart();
+        awaitClean();
+        await("the stray is removed", () -> osd.daemon().pgs().byId().isEmpty());
+        command("{\"prefix\":\"osd in\",\"ids\":[\"" + osd.id() + "\"]}");
+        command("{\"prefix\":\"osd pool set\",\"pool\":\"e\",\"var\":\"size\",\"val\":\"3\"}");
+        awaitClean();
+        assertIsRepaired(osd, collection, object, divergent);
+    }
+
+    @Test
     void theWriteDoesNotReturnAfterASplitAndAMerge() {
         create(false, false);
         SimOsd osd = osd(0);

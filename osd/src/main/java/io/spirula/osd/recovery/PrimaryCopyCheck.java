@@ -75,7 +75,8 @@ final class PrimaryCopyCheck {
                 pg.logError("removing the leftover copy of the deleted object " + object);
                 storage.submit(transaction -> transaction.add(storage.collection(), new ObjectChange.Remove(object)));
                 storage.contexts().changed(object);
-            } else if (own.compareTo(pg.log().versionOf(object)) < 0) {
+            } else if (!own.equals(pg.log().versionOf(object))) {
+                // A newer copy has a divergent write. A stray that was removed keeps no record of such a write.
                 listener.reportStaleCopy(pg.self(), object, latest.version());
                 tasks.soon(done); // a request looks at the missing set again only if it has waited for the lock
                 return;
