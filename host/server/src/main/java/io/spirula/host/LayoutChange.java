@@ -1,9 +1,13 @@
 package io.spirula.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.config.CephConf;
+import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.config.RgwConf;
+import io.spirula.common.kms.WrappingKey;
+import io.spirula.common.types.EntityName;
 import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.Layout;
 import io.spirula.host.plan.LayoutPlan;
@@ -59,7 +63,9 @@ public record LayoutChange(Layout layout, boolean isDryRun, Duration uploadWait,
                                 environment.reactor().clock(),
                                 new SecureRandom(),
                                 garbageDelay,
-                                EncryptionSettings.DEFAULT)));
+                                EncryptionSettings.DEFAULT.with(
+                                        WrappingKey.of(Config.of(EntityName.client("admin"), CephConf.load(conf)))),
+                                environment.reactor())));
             }
         } catch (StoreException e) {
             throw new ConfigException(String.valueOf(e.getMessage()), e);

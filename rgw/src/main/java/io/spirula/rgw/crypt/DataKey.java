@@ -2,10 +2,7 @@ package io.spirula.rgw.crypt;
 
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.encoding.Bytes;
-import java.security.GeneralSecurityException;
-import java.security.InvalidKeyException;
-import javax.crypto.Cipher;
-import javax.crypto.spec.SecretKeySpec;
+import io.spirula.common.kms.AesKeyWrap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,27 +38,13 @@ public final class DataKey {
 
     /** Encrypts another key with this one, as RFC 3394 describes it. */
     public Bytes wrap(DataKey other) {
-        try {
-            Cipher cipher = Cipher.getInstance("AESWrap");
-            cipher.init(Cipher.WRAP_MODE, new SecretKeySpec(secret, "AES"));
-            return Bytes.wrap(cipher.wrap(new SecretKeySpec(other.secret, "AES")));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JDK has it
-        }
+        return AesKeyWrap.wrap(secret, other.secret);
     }
 
     /** Decrypts a key that {@link #wrap} has encrypted. Returns null if it was another key that encrypted it. */
     public @Nullable DataKey unwrap(Bytes wrapped) {
-        try {
-            Cipher cipher = Cipher.getInstance("AESWrap");
-            cipher.init(Cipher.UNWRAP_MODE, new SecretKeySpec(secret, "AES"));
-            return new DataKey(Bytes.wrap(
-                    cipher.unwrap(wrapped.toArray(), "AES", Cipher.SECRET_KEY).getEncoded()));
-        } catch (InvalidKeyException e) {
-            return null;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JDK has it
-        }
+        Bytes key = AesKeyWrap.unwrap(secret, wrapped);
+        return key == null ? null : new DataKey(key);
     }
 
     /** Returns a text without the key, so that no secret gets into a log. */

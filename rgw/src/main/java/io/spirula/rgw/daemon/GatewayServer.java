@@ -257,7 +257,7 @@ public final class GatewayServer implements AutoCloseable {
         GatewayStore store = reactors.getFirst().store();
         HttpZoneTransport otherZones = new HttpZoneTransport(reactor, settings.verifyZones());
         return GatewayStorageLayer.open(
-                        store, clock, new SecureRandom(), settings.garbageDelay(), settings.encryption())
+                        store, clock, new SecureRandom(), settings.garbageDelay(), settings.encryption(), reactor)
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))
                 .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings, heapBytes));
     }

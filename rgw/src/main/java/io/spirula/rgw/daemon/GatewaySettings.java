@@ -2,8 +2,6 @@ package io.spirula.rgw.daemon;
 
 import static io.spirula.common.config.RgwConf.RGW_ADMIN_ENTRY;
 import static io.spirula.common.config.RgwConf.RGW_CORS_DEFAULT_ORIGINS;
-import static io.spirula.common.config.RgwConf.RGW_CRYPT_REQUIRE_SSL;
-import static io.spirula.common.config.RgwConf.RGW_CRYPT_S3_KMS_ENCRYPTION_KEYS;
 import static io.spirula.common.config.RgwConf.RGW_DNS_NAME;
 import static io.spirula.common.config.RgwConf.RGW_DNS_S3WEBSITE_NAME;
 import static io.spirula.common.config.RgwConf.RGW_ENABLE_APIS;
@@ -38,7 +36,6 @@ import io.spirula.common.config.Setting;
 import io.spirula.common.oidc.OidcClientSettings;
 import io.spirula.common.types.IpNetwork;
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
-import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.iam.WebIdentitySettings;
@@ -136,9 +133,7 @@ public record GatewaySettings(
                 standalone
                         ? config.ifSet(RGW_GC_PROCESSOR_PERIOD).orElse(LOCAL.garbagePeriod)
                         : config.get(RGW_GC_PROCESSOR_PERIOD),
-                new EncryptionSettings(
-                        config.get(RGW_CRYPT_REQUIRE_SSL),
-                        ConfiguredKmsKeys.parse(config.get(RGW_CRYPT_S3_KMS_ENCRYPTION_KEYS))),
+                EncryptionSettings.of(config),
                 lifecycleDay(config.get(RGW_LC_DEBUG_INTERVAL)),
                 new S3ServiceOptions(
                         config.get(RGW_ENABLE_USAGE_LOG),

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,7 @@ public final class GatewayStorageLayer {
     private final GatewayStorageLayer main;
 
     private final ReactorLink toMain;
+    private final Executor reactor;
     private final List<OtherDriver> otherDrivers = new CopyOnWriteArrayList<>();
 
     /** The driver of a further reactor, with the link from the main reactor to it. */
@@ -135,7 +137,9 @@ public final class GatewayStorageLayer {
             Map<String, String> global,
             PlacementLease placementLease,
             @Nullable GatewayStorageLayer main,
-            ReactorLink toMain) {
+            ReactorLink toMain,
+            Executor reactor) {
+        this.reactor = reactor;
         this.store = store;
         this.main = main == null ? this : main;
         this.toMain = toMain;
@@ -199,6 +203,21 @@ public final class GatewayStorageLayer {
             RandomGenerator random,
             Duration garbageDelay,
             EncryptionSettings encryption) {
+        return open(store, clock, random, garbageDelay, encryption, Runnable::run);
+    }
+
+    /**
+     * Opens a gateway that may use a KMS, whose answers arrive on other threads.
+     *
+     * @param reactor the reactor on which the store's futures complete
+     */
+    public static CompletableFuture<GatewayStorageLayer> open(
+            GatewayStore store,
+            Clock clock,
+            RandomGenerator random,
+            Duration garbageDelay,
+            EncryptionSettings encryption,
+            Executor reactor) {
         long startNanos = clock.nanoTime();
         return store.createTable(ROOT)
                 .thenCompose(x -> readGlobal(store))
@@ -206,7 +225,16 @@ public final class GatewayStorageLayer {
                     var lease = new PlacementLease(
                             clock, () -> readPlacement(store), StorageClassPlacement.of(global), startNanos);
                     return new GatewayStorageLayer(
-                            store, clock, random, garbageDelay, encryption, global, lease, null, ReactorLink.NONE);
+                            store,
+                            clock,
+                            random,
+                            garbageDelay,
+                            encryption,
+                            global,
+                            lease,
+                            null,
+                            ReactorLink.NONE,
+                            reactor);
                 })
                 .thenCompose(layer -> store.metadataCopy()
                         .createIfMissing(layer.placeOfMetadataCopy())
@@ -254,7 +282,8 @@ public final class GatewayStorageLayer {
     public GatewayStorageLayer onReactor(GatewayStore driver, RandomGenerator random, ReactorLink link) {
         otherDrivers.add(new OtherDriver(driver, link.reversed()));
         var lease = new PlacementLease(placementLease, () -> readPlacement(driver));
-        return new GatewayStorageLayer(driver, clock, random, garbageDelay, encryption, global, lease, this, link);
+        return new GatewayStorageLayer(
+                driver, clock, random, garbageDelay, encryption, global, lease, this, link, link.here());
     }
 
     /** Returns the counters of the caches of users, buckets and settings, for all reactors together. */
@@ -285,6 +314,11 @@ public final class GatewayStorageLayer {
 
     public long maxPutBytes() {
         return maxPutBytes;
+    }
+
+    /** Returns a future that completes on this instance's reactor, for one that another thread may complete. */
+    public <T> CompletableFuture<T> resume(CompletableFuture<T> foreign) {
+        return foreign.isDone() ? foreign : foreign.whenCompleteAsync((value, error) -> {}, reactor);
     }
 
     public EncryptionSettings encryption() {

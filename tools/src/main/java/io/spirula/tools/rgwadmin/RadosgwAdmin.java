@@ -323,7 +323,8 @@ public final class RadosgwAdmin {
                             reactor.clock(),
                             new SecureRandom(),
                             config.get(RGW_GC_OBJ_MIN_WAIT),
-                            EncryptionSettings.DEFAULT)
+                            EncryptionSettings.of(config),
+                            reactor)
                     .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, SyncLimits.DEFAULT)));
             // An import writes small objects as fast as a gateway does.
             Packer packer = Packer.start(site.gateway(), reactor, PackSettings.of(config));

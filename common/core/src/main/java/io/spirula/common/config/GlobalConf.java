@@ -247,5 +247,11 @@ public final class GlobalConf {
             .seeAlso("tenant_throttle_exempt")
             .about("factor for the price of expensive requests, after which a tenant pauses; 0 for no pauses");
 
+    public static final Setting<String> WRAPPING_KEY = ALL.text("wrapping_key", "")
+            .services("mon", "rgw")
+            .flags("no_mon_update", "startup")
+            .effect(LOCAL)
+            .about("keys that protect stored secrets: file:PATH, credential:NAME, vault:KEY or none");
+
     private GlobalConf() {}
 }

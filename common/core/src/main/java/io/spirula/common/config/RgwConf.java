@@ -41,6 +41,43 @@ public final class RgwConf {
             .level("dev")
             .services("rgw")
             .about("keys for SSE-KMS, as pairs of the form id=base64");
+    public static final Setting<String> RGW_CRYPT_VAULT_ADDR = ALL.text("rgw_crypt_vault_addr", "")
+            .services("rgw")
+            .seeAlso("rgw_crypt_s3_kms_backend", "rgw_crypt_vault_auth", "rgw_crypt_vault_prefix")
+            .about("URL of Vault or OpenBao, for SSE-KMS and wrapping_key");
+    public static final Setting<String> RGW_CRYPT_VAULT_AUTH = ALL.text("rgw_crypt_vault_auth", "token")
+            .oneOf("token", "agent")
+            .services("rgw")
+            .seeAlso("rgw_crypt_s3_kms_backend", "rgw_crypt_vault_addr", "rgw_crypt_vault_token_file")
+            .about("token to send the token file to Vault; agent if a proxy adds the token");
+    public static final Setting<String> RGW_CRYPT_VAULT_NAMESPACE = ALL.text("rgw_crypt_vault_namespace", "")
+            .services("rgw")
+            .seeAlso("rgw_crypt_s3_kms_backend", "rgw_crypt_vault_auth", "rgw_crypt_vault_addr")
+            .about("namespace in Vault");
+    public static final Setting<String> RGW_CRYPT_VAULT_PREFIX = ALL.text("rgw_crypt_vault_prefix", "")
+            .services("rgw")
+            .seeAlso("rgw_crypt_s3_kms_backend", "rgw_crypt_vault_addr", "rgw_crypt_vault_auth")
+            .about("path of Vault's transit engine; empty for /v1/transit");
+    public static final Setting<String> RGW_CRYPT_VAULT_SECRET_ENGINE = ALL.text(
+                    "rgw_crypt_vault_secret_engine", "transit")
+            .services("rgw")
+            .seeAlso("rgw_crypt_s3_kms_backend", "rgw_crypt_vault_auth", "rgw_crypt_vault_addr")
+            .about("secrets engine of Vault; only transit is supported");
+    public static final Setting<String> RGW_CRYPT_VAULT_SSL_CACERT = ALL.text("rgw_crypt_vault_ssl_cacert", "")
+            .services("rgw")
+            .about("PEM file with the authorities of Vault's certificate; empty for those that Java trusts");
+    public static final Setting<String> RGW_CRYPT_VAULT_SSL_CLIENTCERT = ALL.text("rgw_crypt_vault_ssl_clientcert", "")
+            .services("rgw")
+            .about("PEM file with the client certificate for Vault");
+    public static final Setting<String> RGW_CRYPT_VAULT_SSL_CLIENTKEY = ALL.text("rgw_crypt_vault_ssl_clientkey", "")
+            .services("rgw")
+            .about("PEM file with the key of the client certificate for Vault");
+    public static final Setting<String> RGW_CRYPT_VAULT_TOKEN_FILE = ALL.text("rgw_crypt_vault_token_file", "")
+            .services("rgw")
+            .seeAlso("rgw_crypt_s3_kms_backend", "rgw_crypt_vault_auth", "rgw_crypt_vault_addr")
+            .about("file with the token for Vault, which is read for each call");
+    public static final Setting<Boolean> RGW_CRYPT_VAULT_VERIFY_SSL =
+            ALL.bool("rgw_crypt_vault_verify_ssl", true).services("rgw").about("check Vault's certificate");
     public static final Setting<String> RGW_DNS_NAME = ALL.text("rgw_dns_name", "")
             .services("rgw")
             .about("domains below which a host name is the name of a bucket");

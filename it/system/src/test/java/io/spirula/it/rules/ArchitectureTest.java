@@ -75,6 +75,8 @@ class ArchitectureTest {
             // The manager's blocking clients, and the lock of a page that the threads of requests share.
             .and(not(resideInAPackage("io.spirula.mgr..client..")))
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mgr\\.prometheus\\.MetricsResponseCache")))
+            // The driver for Vault.
+            .and(not(HasName.Predicates.name("io.spirula.common.kms.VaultTransit")))
             // The real devices of the stores. The simulator has others.
             .and(not(resideInAPackage("io.spirula.osd.store.rocks..")))
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mon\\.store\\.Rocks.*")))

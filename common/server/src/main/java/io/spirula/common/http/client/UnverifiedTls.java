@@ -3,6 +3,7 @@ package io.spirula.common.http.client;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /** TLS for clients that are configured to accept any certificate, as by {@code rgw_verify_ssl = false}. */
 public final class UnverifiedTls {
@@ -14,10 +15,15 @@ public final class UnverifiedTls {
     private static SSLContext create() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+            context.init(null, trustManagers(), null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has TLS", e);
         }
+    }
+
+    /** Returns the trust managers of {@link #CONTEXT}, for a context with a client certificate. */
+    public static TrustManager[] trustManagers() {
+        return InsecureTrustManagerFactory.INSTANCE.getTrustManagers();
     }
 }

@@ -1,0 +1,44 @@
+package io.spirula.common.kms;
+
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.encoding.Bytes;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+
+/** Reads a file with 32 random bytes: raw, in hexadecimal digits or in base64. */
+final class KeyFile {
+    private static final int MAX_BYTES = 128;
+
+    private KeyFile() {}
+
+    /**
+     * Returns the key in a file.
+     *
+     * @throws ConfigException if the file cannot be read or has other contents
+     */
+    static Bytes read(Path file) {
+        byte[] bytes;
+        try (InputStream in = new FileInputStream(file.toFile())) {
+            bytes = in.readNBytes(MAX_BYTES);
+        } catch (IOException e) {
+            throw new ConfigException("wrapping_key: cannot read " + e.getMessage(), e);
+        }
+        String text = new String(bytes, StandardCharsets.ISO_8859_1);
+        if (text.matches("\\p{XDigit}{64}(\\r?\\n)?")) {
+            return Bytes.ofHex(text.strip());
+        }
+        if (text.matches("[A-Za-z0-9+/]{43}=(\\r?\\n)?")) {
+            return Bytes.wrap(Base64.getDecoder().decode(text.strip()));
+        }
+        // 32 printable characters are a password, or a shorter key in an encoding.
+        if (text.matches("(?s).{32}\\n?") && !text.matches("[\\p{Print}\\s]*")) {
+            return Bytes.wrap(bytes, 0, AesKeyWrap.KEY_BYTES);
+        }
+        throw new ConfigException("wrapping_key: " + file
+                + " must hold 32 random bytes (raw, hex or base64), as from 'openssl rand -hex 32'");
+    }
+}

@@ -1,0 +1,32 @@
+package io.spirula.common.kms;
+
+import io.spirula.common.encoding.Bytes;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/**
+ * A key management service, whose master keys never leave it. Any thread may call it. The futures may complete on
+ * another thread, always within a deadline, and fail with a {@link KmsException}.
+ */
+public interface Kms {
+    /** The valid names of master keys. Such a name is one segment of a URL's path, and needs no escaping. */
+    Pattern KEY_NAME = Pattern.compile("\\w([\\w.-]{0,254}\\w)?");
+
+    /**
+     * A new key of 32 bytes.
+     *
+     * @param ciphertext the key as the master key has encrypted it, in printable ASCII without blanks
+     */
+    record GeneratedKey(Bytes plaintext, String ciphertext) {
+        @Override
+        public String toString() {
+            return ciphertext;
+        }
+    }
+
+    /** Generates a key below a master key. Never creates the master key. */
+    CompletableFuture<GeneratedKey> generateKey(String masterKey);
+
+    /** Decrypts the ciphertext of a {@link GeneratedKey}. */
+    CompletableFuture<Bytes> decrypt(String masterKey, String ciphertext);
+}

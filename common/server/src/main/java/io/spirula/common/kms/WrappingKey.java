@@ -1,0 +1,224 @@
+package io.spirula.common.kms;
+
+import static io.spirula.common.config.GlobalConf.WRAPPING_KEY;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.spirula.common.aws.Hmac;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Futures;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The keys from outside that protect the keys on a daemon's disks: the entries of the option {@code wrapping_key}. The
+ * first entry wraps, and all unwrap. Any thread may use it. Futures are complete at once, except those for a key in
+ * Vault, which complete on another thread within a deadline.
+ *
+ * <p>A wrapped key is one of these texts: {@code none::HEX}, {@code key:FINGERPRINT:HEX} or
+ * {@code vault:NAME:HEX:CIPHERTEXT}. In the last one, HEX is wrapped by a key that Vault has generated.
+ */
+public final class WrappingKey {
+    /** The variable of the environment that sets the option. Only the command line has priority over it. */
+    public static final String VARIABLE = "SPIRULA_WRAPPING_KEY";
+
+    /** No key: wrapped keys are in plain text. */
+    public static final WrappingKey NONE = new WrappingKey(List.of(new Plain()));
+
+    private static final Pattern WRAPPED = Pattern.compile(
+            "(?<label>(none|key|vault):[\\w.-]*:)" + "(?<hex>[0-9a-f]{64}|[0-9a-f]{80})(:(?<ciphertext>\\S+))?");
+
+    private final List<Source> sources;
+
+    private sealed interface Source {
+        /** Returns the start of the texts that this source has wrapped. */
+        String label();
+    }
+
+    private record Plain() implements Source {
+        @Override
+        public String label() {
+            return "none::";
+        }
+    }
+
+    private record Local(Bytes secret) implements Source {
+        @Override
+        public String label() {
+            return "key:"
+                    + Hmac.hex(Hmac.sha256(secret.toArray(), "fingerprint")).substring(0, 8) + ":";
+        }
+    }
+
+    private record Remote(Kms kms, String name) implements Source {
+        @Override
+        public String label() {
+            return "vault:" + name + ":";
+        }
+    }
+
+    private WrappingKey(List<Source> sources) {
+        this.sources = sources;
+    }
+
+    /**
+     * Reads the keys that a configuration or this process's environment names. Does not contact Vault.
+     *
+     * @throws ConfigException if the option is invalid, or a key cannot be read
+     */
+    public static WrappingKey of(Config config) {
+        return of(config, System.getenv());
+    }
+
+    /** Reads the keys like {@link #of(Config)}, with the given variables of the environment. */
+    public static WrappingKey of(Config config, Map<String, String> environment) {
+        String list = environment.getOrDefault(VARIABLE, "");
+        if (list.isBlank() || config.sources(WRAPPING_KEY.option()).containsKey(Config.Source.CMDLINE)) {
+            list = config.get(WRAPPING_KEY);
+        }
+        return list.isBlank()
+                ? NONE
+                : new WrappingKey(Stream.of(list.split(",", -1))
+                        .map(entry -> source(entry.strip(), config, environment))
+                        .toList());
+    }
+
+    /** Returns the equivalent of a list of key files, each of 32 bytes. An empty key stands for {@code none}. */
+    public static WrappingKey ofBytes(Bytes... keys) {
+        return keys.length == 0
+                ? NONE
+                : new WrappingKey(Stream.of(keys)
+                        .<Source>map(key -> key.isEmpty() ? new Plain() : new Local(checked(key)))
+                        .toList());
+    }
+
+    private static Bytes checked(Bytes key) {
+        if (key.size() != AesKeyWrap.KEY_BYTES) {
+            throw new IllegalArgumentException("a key has 32 bytes and not " + key.size());
+        }
+        return key;
+    }
+
+    private static Source source(String entry, Config config, Map<String, String> environment) {
+        String name = entry.substring(entry.indexOf(':') + 1);
+        if (entry.equals("none")) {
+            return new Plain();
+        }
+        if (entry.matches("file:.+")) {
+            return new Local(KeyFile.read(Path.of(name)));
+        }
+        if (entry.matches("credential:[^/]+")) {
+            String directory = environment.get("CREDENTIALS_DIRECTORY");
+            if (directory == null) {
+                throw new ConfigException("wrapping_key: systemd has not passed the credential " + name
+                        + ": add LoadCredential= to the unit, or set " + VARIABLE + "=file:PATH");
+            }
+            return new Local(KeyFile.read(Path.of(directory, name)));
+        }
+        if (entry.startsWith("vault:") && Kms.KEY_NAME.matcher(name).matches()) {
+            return new Remote(VaultTransit.of(config), name);
+        }
+        // The message omits the entry, which may be a key that was given by mistake.
+        throw new ConfigException(
+                "wrapping_key: write file:PATH, credential:NAME, vault:KEY or none, with commas between");
+    }
+
+    /** Wraps a key of 32 bytes with the first entry. Fails with a {@link WrappingKeyException} if Vault does. */
+    public CompletableFuture<String> wrap(Bytes key) {
+        byte[] plain = checked(key).toArray();
+        return switch (sources.getFirst()) {
+            case Plain none -> completedFuture(none.label() + key.hex());
+            case Local local ->
+                completedFuture(local.label()
+                        + AesKeyWrap.wrap(local.secret.toArray(), plain).hex());
+            case Remote remote ->
+                explained(remote.kms.generateKey(remote.name))
+                        .thenApply(generated -> remote.label()
+                                + AesKeyWrap.wrap(generated.plaintext().toArray(), plain)
+                                        .hex() + ":" + generated.ciphertext());
+        };
+    }
+
+    /**
+     * Unwraps a key. One in plain text needs no entry. Fails with a {@link WrappingKeyException} if no entry fits, the
+     * text is damaged, or Vault fails.
+     */
+    public CompletableFuture<Bytes> unwrap(String wrapped) {
+        Matcher parts = WRAPPED.matcher(wrapped);
+        if (!parts.matches()) {
+            return failedFuture(new WrappingKeyException("a stored key is damaged, or a later release has wrapped it"));
+        }
+        Bytes stored = Bytes.ofHex(parts.group("hex"));
+        if (NONE.isCurrent(wrapped)) {
+            return completedFuture(stored);
+        }
+        return secretFor(parts).thenApply(secret -> {
+            Bytes key = AesKeyWrap.unwrap(secret.toArray(), stored);
+            if (key == null) {
+                throw new WrappingKeyException("a stored key that " + describe(wrapped) + " has wrapped is damaged");
+            }
+            return key;
+        });
+    }
+
+    private CompletableFuture<Bytes> secretFor(Matcher parts) {
+        for (Source source : sources) {
+            boolean fits = source.label().equals(parts.group("label"));
+            if (fits && source instanceof Local local) {
+                return completedFuture(local.secret);
+            }
+            if (fits && source instanceof Remote remote) {
+                return explained(remote.kms.decrypt(remote.name, String.valueOf(parts.group("ciphertext"))));
+            }
+        }
+        return failedFuture(new WrappingKeyException("the stored keys are wrapped by " + describe(parts.group())
+                + ", but the option wrapping_key gives " + this));
+    }
+
+    private static <T> CompletableFuture<T> explained(CompletableFuture<T> call) {
+        return call.exceptionally(error -> {
+            Throwable cause = Futures.cause(error);
+            throw new WrappingKeyException("wrapping_key: " + cause.getMessage(), cause);
+        });
+    }
+
+    /** Returns whether the first entry has wrapped a key. */
+    public boolean isCurrent(String wrapped) {
+        return wrapped.startsWith(sources.getFirst().label());
+    }
+
+    /** Returns whether {@link #wrap} leaves keys in plain text. */
+    public boolean isNone() {
+        return sources.getFirst() instanceof Plain;
+    }
+
+    /** Returns whether any entry names this key in Vault. */
+    public boolean usesVaultKey(String name) {
+        return sources.stream().anyMatch(source -> source instanceof Remote remote && remote.name.equals(name));
+    }
+
+    /** Names the key that has wrapped a key: "none", "key file 1a2b3c4d" (also a credential) or "Vault key NAME". */
+    public static String describe(String wrapped) {
+        String[] parts = wrapped.split(":", 3);
+        return switch (parts.length == 3 ? parts[0] : "") {
+            case "none" -> "none";
+            case "key" -> "key file " + parts[1];
+            case "vault" -> "Vault key " + parts[1];
+            default -> "an unknown key";
+        };
+    }
+
+    /** Names the entries as {@link #describe} does. */
+    @Override
+    public String toString() {
+        return sources.stream().map(source -> describe(source.label())).collect(Collectors.joining(", "));
+    }
+}
