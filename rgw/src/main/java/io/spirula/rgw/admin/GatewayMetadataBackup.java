@@ -13,6 +13,10 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IamEntityRegistry;
+import io.spirula.rgw.keyring.EncryptedRecord;
+import io.spirula.rgw.keyring.KeyRing;
+import io.spirula.rgw.keyring.KeySet;
+import io.spirula.rgw.keyring.KeySetStore;
 import io.spirula.rgw.repair.MissingIndexSearch;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
@@ -24,6 +28,7 @@ import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.rgw.zone.ZoneJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -31,8 +36,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backup of the gateway's metadata without objects: users and their keys, buckets, settings such as roles and the
- * SSE-S3 key, and the realm.
+ * A backup of the gateway's metadata without objects: users and their keys, buckets, settings such as roles, the key
+ * ring, and the realm. The records are as encrypted as in the store.
  */
 public record GatewayMetadataBackup(List<Entry> entries) {
     public static final Codec<GatewayMetadataBackup> CODEC = Codec.of(
@@ -42,8 +47,6 @@ public record GatewayMetadataBackup(List<Entry> entries) {
     private static final List<TableSection> SECTIONS =
             List.of(TableSection.USER, TableSection.SETTING, TableSection.BUCKET);
     private static final Bytes SETTINGS = Bytes.of("setting.");
-    private static final Bytes ENCRYPTION = Bytes.of("setting." + GatewayStorageLayer.ENCRYPTION);
-
     private static final int PAGE = 1000;
     private static final int PARALLEL = 16;
 
@@ -76,7 +79,32 @@ public record GatewayMetadataBackup(List<Entry> entries) {
         return AsyncLoop.each(SECTIONS, read).thenApply(x -> new GatewayMetadataBackup(entries));
     }
 
-    /** Returns the user with an id, or null if there is none. */
+    /** Returns this backup with its records in plain text. Fails if a ring's wrapping key does not open it. */
+    public CompletableFuture<GatewayMetadataBackup> decrypted(KeyRing ring) {
+        return keys(ring)
+                .thenApply(keys -> new GatewayMetadataBackup(entries.stream()
+                        .map(e -> new Entry(e.cell, e.row, new EncryptedRecord(e.row, e.cell).decrypt(e.value, keys)))
+                        .toList()));
+    }
+
+    /** Returns the keys of this backup's ring, and its master key if it has one. */
+    public CompletableFuture<KeySet> keys(KeyRing ring) {
+        KeySet master = masterKey().map(ring::ofMasterKey).orElse(KeySet.EMPTY);
+        return in(KeySetStore.ROW).stream()
+                .findFirst()
+                .map(entry -> ring.store().ofBackup(entry.value).thenApply(keys -> keys.with(master.keys())))
+                .orElse(completedFuture(master));
+    }
+
+    private Optional<Bytes> masterKey() {
+        return in(KeyRing.MASTER_KEY_ROW).stream()
+                .filter(entry -> entry.cell.equals(KeyRing.MASTER_KEY))
+                .map(Entry::value)
+                .findFirst();
+    }
+
+    /** Returns the user with an id from a {@linkplain #decrypted decrypted} backup, or null if there is none. */
+    @org.jspecify.annotations.NullMarked
     public @Nullable User user(String id) {
         CellAddress cell = new CellAddress(TableSection.USER, Bytes.of(id));
         return entries.stream()
@@ -97,9 +125,13 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      * created during the backup, and garbage collection would remove the indexes of those buckets.
      */
     public CompletableFuture<GatewayMetadataBackup> restore(GatewayStorageLayer gateway) {
+        return decrypted(gateway.keyRing()).thenCompose(plain -> plain.restoreRecords(gateway));
+    }
+
+    private CompletableFuture<GatewayMetadataBackup> restoreRecords(GatewayStorageLayer gateway) {
         List<Entry> restored = new ArrayList<>();
-        return take(gateway.root())
-                .thenCompose(present -> removeConflictingKey(gateway, present).thenCompose(x -> {
+        return take(gateway.store().table(GatewayStorageLayer.ROOT))
+                .thenCompose(present -> restoreKeys(gateway, present).thenCompose(x -> {
                     Set<String> ids = present.in(TableSection.BUCKET).stream()
                             .map(entry -> Bucket.CODEC.fromBytes(entry.value).id())
                             .collect(Collectors.toSet());
@@ -157,21 +189,36 @@ public record GatewayMetadataBackup(List<Entry> entries) {
     }
 
     /**
-     * Removes the gateway's SSE-S3 master key if the backup has a different one, so that the backup's key can be
-     * restored. Fails if the gateway has buckets, because their objects may be encrypted with the present key.
+     * Adds the backup's keys to the ring. A master key returns to its own record only where gateways of release 0.1 may
+     * need it, in this zone or in others of the backup's realm. Fails if objects may then need another master key.
      */
-    private CompletableFuture<Void> removeConflictingKey(GatewayStorageLayer gateway, GatewayMetadataBackup present) {
-        List<Entry> old = in(ENCRYPTION);
-        List<Entry> own = present.in(ENCRYPTION);
-        if (old.isEmpty() || own.isEmpty() || old.equals(own)) {
-            return CompletableFuture.allOf();
-        }
-        if (!present.in(TableSection.BUCKET).isEmpty()) {
+    private CompletableFuture<?> restoreKeys(GatewayStorageLayer gateway, GatewayMetadataBackup present) {
+        KeyRing ring = gateway.keyRing();
+        boolean isFinalized = ring.isFinalized().getAsBoolean();
+        boolean hasBuckets = !present.in(TableSection.BUCKET).isEmpty();
+        boolean needsRecord = masterKey().isPresent()
+                && !masterKey().equals(present.masterKey())
+                && (!isFinalized || hasRealm() && !present.hasRealm());
+        if (needsRecord && hasBuckets && present.masterKey().isPresent()) {
             throw AdminError.INVALID.exception(
                     "the gateway has another key for SSE-S3 than the backup, and only one can stay:"
                             + " save the objects of its present buckets, and remove these buckets first");
         }
-        return gateway.forgetMasterKey();
+        CompletableFuture<?> recorded = !needsRecord
+                ? CompletableFuture.allOf()
+                : (hasBuckets ? CompletableFuture.allOf() : ring.reset())
+                        .thenCompose(x -> gateway.root()
+                                .commit(new RowCompareAndSet(KeyRing.MASTER_KEY_ROW)
+                                        .replace(
+                                                KeyRing.MASTER_KEY,
+                                                null,
+                                                masterKey().orElseThrow())));
+        return recorded.thenCompose(x -> keys(ring)).thenCompose(ring::importKeys);
+    }
+
+    private boolean hasRealm() {
+        return in(ZoneConfigStore.ROW).stream()
+                .anyMatch(entry -> entry.cell.equals(ZoneConfigStore.cell(ZoneConfigStore.PERIOD)));
     }
 
     /**
@@ -189,7 +236,7 @@ public record GatewayMetadataBackup(List<Entry> entries) {
                     ? completedFuture(false)
                     : gateway.buckets().restore(bucket);
         }
-        if (!entry.row.startsWith(SETTINGS)) {
+        if (!entry.row.startsWith(SETTINGS) || entry.row.equals(KeyRing.MASTER_KEY_ROW)) {
             return completedFuture(false);
         }
         IamEntityRegistry<?> entities =

@@ -31,6 +31,7 @@ import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.pack.PackedBodyCache;
 import io.spirula.rgw.packer.PackMaintenance;
 import io.spirula.rgw.packer.Packer;
+import io.spirula.rgw.rotation.KeyRingUpkeep;
 import io.spirula.rgw.s3.RequestTargetParser;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.S3ServiceOptions;
@@ -78,6 +79,7 @@ public final class GatewayServer implements AutoCloseable {
 
     private static final Duration EVENT_RETRY = Duration.ofSeconds(30);
 
+    private static final String KEY_UPKEEP = "update the key ring";
     private static final Duration SCRUB_PAUSE = Duration.ofMinutes(10);
 
     private final NettyReactor reactor;
@@ -140,6 +142,7 @@ public final class GatewayServer implements AutoCloseable {
                     PackedBodyCache.LIFETIME,
                     () -> CompletableFuture.runAsync(bodies::expire, reactor));
         }
+        repeat(KEY_UPKEEP, KeyRingUpkeep.PERIOD, site.keyUpkeep()::run);
         repeat("read the pools of the storage classes", PlacementLease.RENEWAL, gateway::refreshPlacement);
         LogObjectWriter logs = new LogObjectWriter(gateway, new Authorizer());
         repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
@@ -258,7 +261,15 @@ public final class GatewayServer implements AutoCloseable {
         HttpZoneTransport otherZones = new HttpZoneTransport(reactor, settings.verifyZones());
         return GatewayStorageLayer.open(
                         store, clock, new SecureRandom(), settings.garbageDelay(), settings.encryption(), reactor)
+                .thenCompose(gateway -> gateway.keyRing().unlock().thenApply(x -> gateway))
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))
+                // The start waits for no other zone, and succeeds although the store is full.
+                .thenCompose(site -> site.membership().peers().isEmpty()
+                        ? site.gateway()
+                                .background()
+                                .run(KEY_UPKEEP, site.keyUpkeep()::replaceMasterKey)
+                                .thenApply(x -> site)
+                        : CompletableFuture.completedFuture(site))
                 .thenApply(site -> new GatewayServer(reactors, site, otherZones, settings, heapBytes));
     }
 

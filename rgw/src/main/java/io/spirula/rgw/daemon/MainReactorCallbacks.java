@@ -85,4 +85,9 @@ public record MainReactorCallbacks(ObjectChangeObserver observer, MultisiteCallb
     public Bucket locate(Bucket draft, String region) {
         return zones.locate(draft, region);
     }
+
+    @Override
+    public CompletableFuture<Boolean> askMasterForKeys() {
+        return main.call(zones::askMasterForKeys);
+    }
 }

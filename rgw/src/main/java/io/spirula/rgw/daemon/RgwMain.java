@@ -28,6 +28,7 @@ import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
@@ -239,6 +240,7 @@ public final class RgwMain {
 
     private void serveDirectory(Path directory, List<FrontendEndpoint> endpoints, User.@Nullable AccessKey given)
             throws InterruptedException {
+        new WrappingKeyLabel(directory).require(WrappingKey.of(config));
         NettyReactor main = newReactor();
         try (FileStore store = FileStore.open(directory, main, true)) {
             List<GatewayReactor> all = new ArrayList<>(List.of(new GatewayReactor(main, store)));
@@ -382,6 +384,8 @@ public final class RgwMain {
             metrics.setSource(() -> SyncMetrics.add(own.read(), gateway.site(), instance()));
             if (store instanceof FileStore files) { // A cluster's OSDs scrub by themselves.
                 gateway.scrubObjects(files::reportDamage);
+                new WrappingKeyLabel(files.directory())
+                        .write(gateway.objects().keyRing().store().wrappedBy());
             }
             if (rados != null) {
                 DamagedIndexMonitor indexes = new DamagedIndexMonitor(

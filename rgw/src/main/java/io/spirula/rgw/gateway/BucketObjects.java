@@ -12,6 +12,8 @@ import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
+import io.spirula.rgw.keyring.KeySet;
+import io.spirula.rgw.keyring.KeySetStore;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
@@ -23,7 +25,6 @@ import io.spirula.rgw.stream.BackgroundTasks;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,6 +44,7 @@ public final class BucketObjects {
     private final ActiveDownloads downloads;
     private final PackedBodyCache packedBodies;
     private final Function<String, CompletableFuture<Boolean>> packRoom;
+    private final KeySetStore ringKeys;
     private final @Nullable User sender;
     private @Nullable Origin origin;
 
@@ -81,7 +83,9 @@ public final class BucketObjects {
             ActiveDownloads downloads,
             PackedBodyCache packedBodies,
             Function<String, CompletableFuture<Boolean>> packRoom,
+            KeySetStore ringKeys,
             @Nullable User sender) {
+        this.ringKeys = ringKeys;
         this.packRoom = packRoom;
         this.store = store;
         this.bucket = bucket;
@@ -97,7 +101,8 @@ public final class BucketObjects {
      * the attribute {@link ObjectAttributeNames#IMPORTED}. It never replaces a version that a client has written.
      */
     public BucketObjects importing(Origin from) {
-        BucketObjects view = new BucketObjects(store, bucket, index, quotas, downloads, packedBodies, packRoom, sender);
+        BucketObjects view =
+                new BucketObjects(store, bucket, index, quotas, downloads, packedBodies, packRoom, ringKeys, sender);
         view.origin = from;
         return view;
     }
@@ -109,7 +114,7 @@ public final class BucketObjects {
      */
     public BucketObjects requiring(Supplier<CompletableFuture<Void>> check) {
         BucketObjects view = new BucketObjects(
-                store, bucket, index.guardedBy(check), quotas, downloads, packedBodies, packRoom, sender);
+                store, bucket, index.guardedBy(check), quotas, downloads, packedBodies, packRoom, ringKeys, sender);
         view.origin = origin;
         return view;
     }
@@ -282,7 +287,7 @@ public final class BucketObjects {
                 draft.storageClass(),
                 draft.acl(),
                 draft.headers(),
-                new TreeMap<>(attributes),
+                WrappedDataKey.rewrapped(attributes, ringKeys.known()), // A long upload can outlast a rotation.
                 content);
     }
 
@@ -391,6 +396,17 @@ public final class BucketObjects {
     public CompletableFuture<ObjectVersion> update(
             Bytes key, @Nullable String versionId, UnaryOperator<ObjectVersion> edit) {
         return index.update(key, versionId, (version, change) -> edit.apply(version));
+    }
+
+    /** Wraps a version's data key with the primary key, if the version exists. Events and other zones are not told. */
+    public CompletableFuture<Void> rewrap(Bytes key, String versionId, KeySet keys) {
+        return index.unobserved()
+                .update(key, versionId, (version, change) -> WrappedDataKey.rewrapped(version, keys))
+                .thenAccept(x -> {})
+                .exceptionallyCompose(
+                        error -> Futures.cause(error) instanceof S3Exception e && e.error() == S3Error.NO_SUCH_VERSION
+                                ? CompletableFuture.allOf()
+                                : CompletableFuture.failedFuture(error));
     }
 
     /**

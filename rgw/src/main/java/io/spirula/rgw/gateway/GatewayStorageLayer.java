@@ -12,6 +12,9 @@ import io.spirula.rgw.backtrace.BacktraceStore;
 import io.spirula.rgw.backtrace.ClaimRevokingTable;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.keyring.EncryptingTable;
+import io.spirula.rgw.keyring.KeyRing;
+import io.spirula.rgw.keyring.KeySetStore;
 import io.spirula.rgw.message.AccessDeniedLog;
 import io.spirula.rgw.pack.PackIntake;
 import io.spirula.rgw.pack.PackNotingTable;
@@ -60,10 +63,6 @@ public final class GatewayStorageLayer {
     /** The name of the gateway's region: the zone group's name on Ceph. */
     public static final String REGION = "default";
 
-    /** The kind (namespace) of the settings document that holds the SSE-S3 master key. */
-    public static final String ENCRYPTION = "encryption";
-
-    private static final String MASTER_KEY = "master-key";
     /**
      * The namespace in the {@link NamedDocumentStore} for gateway-wide settings, such as default quotas, rate limits
      * and storage classes. Gateways follow the storage classes, and read the others only when they start.
@@ -91,7 +90,9 @@ public final class GatewayStorageLayer {
     private volatile ObjectDataContext data;
     private volatile long maxPutBytes = MAX_PUT_BYTES;
     private final PlacementLease placementLease;
+    private final EncryptingTable uncachedRoot;
     private final CachedTable root;
+    private final KeyRing keyRing;
     private final CacheCounters cacheCounters;
     private final IdGenerator names;
     private final Duration garbageDelay;
@@ -166,11 +167,19 @@ public final class GatewayStorageLayer {
                         clock,
                         names::unique));
         this.cacheCounters = main == null ? new CacheCounters() : main.cacheCounters;
-        this.root =
-                new CachedTable(store.table(ROOT), store.notices(), clock, cacheCounters, BucketRegistry::isOnlyListed);
+        this.uncachedRoot = new EncryptingTable(store.table(ROOT), this::keyRing);
+        this.root = new CachedTable(uncachedRoot, store.notices(), clock, cacheCounters, BucketRegistry::isOnlyListed);
         this.replication = root::commit;
         Table routed = new WriteForwardingTable(
                 root, change -> replication.commit(change).whenComplete((unused, ignored) -> root.evict(change)));
+        this.keyRing = new KeyRing(
+                new KeySetStore(
+                        root, encryption.wrappingKey(), this::resume, main == null ? null : main.keyRing.store()),
+                routed,
+                store::excludesOldRelease,
+                () -> replication.askMasterForKeys(),
+                clock,
+                random);
         this.users = new UserRegistry(routed);
         this.buckets = new BucketRegistry(store, routed, root, names, bucket -> replication.checkEmpty(bucket));
         this.settings = new NamedDocumentStore(routed);
@@ -325,24 +334,8 @@ public final class GatewayStorageLayer {
         return encryption;
     }
 
-    /**
-     * Returns the SSE-S3 master key, which wraps the data keys of objects. Creates the key if no gateway has done so
-     * yet.
-     */
-    public CompletableFuture<DataKey> masterKey() {
-        return settings.find(ENCRYPTION, MASTER_KEY)
-                .thenCompose(stored -> stored != null
-                        ? CompletableFuture.completedFuture(new DataKey(Bytes.ofHex(stored)))
-                        // Another gateway may create the key at the same time, so it is read again in any case.
-                        : settings.replace(ENCRYPTION, MASTER_KEY, null, names.unique() + names.unique())
-                                .thenCompose(created -> masterKey()));
-    }
-
-    /** Removes the SSE-S3 master key. The caller must ensure that no object is encrypted with it. */
-    public CompletableFuture<Void> forgetMasterKey() {
-        return settings.find(ENCRYPTION, MASTER_KEY)
-                .thenCompose(stored -> settings.replace(ENCRYPTION, MASTER_KEY, stored, null))
-                .thenAccept(x -> {});
+    public KeyRing keyRing() {
+        return keyRing;
     }
 
     /** Returns a new key for the data of one version. */
@@ -508,6 +501,7 @@ public final class GatewayStorageLayer {
                 downloads,
                 packedBodies,
                 this::awaitPackRoom,
+                keyRing.store(),
                 sender);
     }
 
@@ -602,6 +596,11 @@ public final class GatewayStorageLayer {
      */
     public Table root() {
         return root;
+    }
+
+    /** Returns the table of {@link #root} without its cache. */
+    public EncryptingTable uncachedRoot() {
+        return uncachedRoot;
     }
 
     /** Returns the {@link CachedTable#revision} of the users, buckets and settings. */

@@ -11,6 +11,7 @@ import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.crypt.ChunkCipher;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
+import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.CellAddress;
@@ -136,20 +137,23 @@ public final class MultipartUploads {
     private CompletableFuture<UploadedPart> insert(
             Bytes key, MultipartUpload upload, UploadedPart part, BlobWriter.WriteResult data) {
         CellAddress cell = partCell(upload.id(), part.number());
-        return BucketIndex.repeat(attempt -> table.read(key, List.of(cell)).thenCompose(cells -> {
-            Bytes replaced = cells.get(cell);
-            RowCompareAndSet change = new RowCompareAndSet(key)
-                    .expect(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload))
-                    .replace(cell, replaced, UploadedPart.CODEC.toBytes(part));
-            data.adopt(change);
-            change.add(BucketIndex.PARTS, Quota.rounded(part.size()));
-            if (replaced != null) {
-                UploadedPart old = UploadedPart.CODEC.fromBytes(replaced);
-                change.add(BucketIndex.PARTS, -Quota.rounded(old.size()));
-                index.discard(List.of(old.blob()), change);
-            }
-            return commit(change, upload, part);
-        }));
+        return BucketIndex.repeat(attempt -> table.read(key, List.of(cell, cell(upload.id())))
+                .thenCompose(cells -> {
+                    Bytes replaced = cells.get(cell);
+                    // A rotation may have rewrapped the upload's key.
+                    Bytes present = cells.getOrDefault(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload));
+                    RowCompareAndSet change = new RowCompareAndSet(key)
+                            .expect(cell(upload.id()), present)
+                            .replace(cell, replaced, UploadedPart.CODEC.toBytes(part));
+                    data.adopt(change);
+                    change.add(BucketIndex.PARTS, Quota.rounded(part.size()));
+                    if (replaced != null) {
+                        UploadedPart old = UploadedPart.CODEC.fromBytes(replaced);
+                        change.add(BucketIndex.PARTS, -Quota.rounded(old.size()));
+                        index.discard(List.of(old.blob()), change);
+                    }
+                    return commit(change, upload, part);
+                }));
     }
 
     /**
@@ -237,14 +241,40 @@ public final class MultipartUploads {
                 }));
     }
 
+    /** Wraps an upload's data key with the primary key, unless the upload has ended or has been rewrapped. */
+    public CompletableFuture<Void> rewrap(Bytes key, MultipartUpload old, KeySet keys) {
+        var next = new MultipartUpload(
+                old.id(),
+                old.initiator(),
+                old.started(),
+                old.owner(),
+                old.storageClass(),
+                old.acl(),
+                old.headers(),
+                WrappedDataKey.rewrapped(old.attributes(), keys));
+        return table.commit(new RowCompareAndSet(key)
+                        .replace(
+                                cell(old.id()),
+                                MultipartUpload.CODEC.toBytes(old),
+                                MultipartUpload.CODEC.toBytes(next)))
+                .thenAccept(held -> {});
+    }
+
+    /** Returns an upload for an attempt to end it. A conflict may be due to a {@link #rewrap}. */
+    private CompletableFuture<MultipartUpload> present(Bytes key, MultipartUpload known, int attempt) {
+        return attempt == 0 ? CompletableFuture.completedFuture(known) : find(key, known.id());
+    }
+
     /** Aborts a multipart upload and queues its parts for garbage collection. */
     public CompletableFuture<Void> abort(Bytes key, MultipartUpload upload) {
-        return AsyncLoop.retry(attempt -> parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
-                    RowCompareAndSet change = new RowCompareAndSet(key);
-                    end(upload, change);
-                    removeAll(page.parts(), Set.of(), upload, change);
-                    return commit(change, upload, upload);
-                }))
+        return AsyncLoop.retry(attempt -> parts(key, upload.id(), 0, MAX_PARTS)
+                        .thenCombine(present(key, upload, attempt), (page, present) -> {
+                            RowCompareAndSet change = new RowCompareAndSet(key);
+                            end(present, change);
+                            removeAll(page.parts(), Set.of(), upload, change);
+                            return change;
+                        })
+                        .thenCompose(change -> commit(change, upload, upload)))
                 .thenCompose(x -> removeLateParts(key, upload));
     }
 
@@ -304,7 +334,7 @@ public final class MultipartUploads {
             Function<Map<Integer, UploadedPart>, ObjectToAssemble> assemble,
             Consumer<@Nullable ObjectVersion> condition) {
         CompletableFuture<ObjectVersion> completed = BucketIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
-                .thenApply(page -> draft(upload, page.parts(), assemble))
+                .thenCombine(present(key, upload, number), (page, present) -> draft(present, page.parts(), assemble))
                 .thenCompose(draft -> objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
                 // Another completion removes the parts and replaces the version, which must not look like a bad
                 // request.

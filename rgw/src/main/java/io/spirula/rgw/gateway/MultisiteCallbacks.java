@@ -27,6 +27,11 @@ public interface MultisiteCallbacks {
      */
     CompletableFuture<Boolean> commit(RowCompareAndSet change);
 
+    /** Fetches the master zone's key ring. Returns true instead if this zone may create the first keys. */
+    default CompletableFuture<Boolean> askMasterForKeys() {
+        return CompletableFuture.completedFuture(true);
+    }
+
     /** Fails unless all zones agree that a bucket is empty. */
     default CompletableFuture<Void> checkEmpty(Bucket bucket) {
         return CompletableFuture.allOf();

@@ -222,9 +222,13 @@ public record ObjectVersion(
         return content.slot == null ? this : moved(storageClass, size == 0 ? DataLocation.NONE : DataLocation.INLINE);
     }
 
-    /** Returns whether both are the same version with the same metadata, even if its data has moved. */
+    /** Returns whether both are the same version with the same metadata, even if it has been moved or rewrapped. */
     public boolean isSameAs(@Nullable ObjectVersion other) {
-        return other != null && withoutMoveMark().equals(other.withoutMoveMark().moved(other.storageClass, content));
+        return other != null && visible().equals(other.visible().moved(other.storageClass, content));
+    }
+
+    private ObjectVersion visible() {
+        return withoutMoveMark().withAttribute(ObjectAttributeNames.ENCRYPTION_KEY, null);
     }
 
     /** Returns this version without the attribute {@link ObjectAttributeNames#MOVED_TO}. */

@@ -14,6 +14,7 @@ import io.spirula.rgw.gateway.GarbageEntry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
+import io.spirula.rgw.gateway.WrappedDataKey;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.StoreException;
@@ -197,7 +198,10 @@ final class IncomingVersionMerge {
     private CompletableFuture<AttemptOutcome<Long>> replace(
             StoredVersionState stored, ReplicatedVersionState next, Bytes body, RowCompareAndSet change) {
         return remove(stored, change).thenCompose(rest -> {
-            ObjectVersion version = next.version();
+            ObjectVersion sent = next.version(); // It may have left its zone before a rotation.
+            ObjectVersion version = sent == null
+                    ? null
+                    : WrappedDataKey.rewrapped(sent, gateway.keyRing().store().known());
             BucketIndexEntry row = version == null ? rest : BucketIndexEntry.withVersion(rest, version, change);
             change.set(BucketIndexEntry.CELL, row == null ? null : row.toBytes());
             if (!body.isEmpty()) {

@@ -32,6 +32,11 @@ public interface GatewayStore extends AutoCloseable {
         return StoreFormat.V0_1;
     }
 
+    /** Returns whether no gateway of release 0.1 can use this store. Only one on a cluster can be shared with them. */
+    default boolean excludesOldRelease() {
+        return repair().isEmpty() || format().includes(StoreFormat.V0_2);
+    }
+
     /**
      * Raises a store on a cluster to the newest format, which older releases cannot use. Running gateways follow within
      * seconds. Fails while a gateway of an older release runs. Succeeds if the store has that format already.

@@ -7,7 +7,7 @@ package io.spirula.rgw.store;
 public enum StoreFormat {
     /** The format that gateways of release 0.1 read and write. */
     V0_1,
-    /** Adds packs of small objects. */
+    /** Adds packs of small objects, and the key ring. */
     V0_2;
 
     /** Returns whether a store of this format may contain what another format has introduced. */

@@ -9,6 +9,8 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.keyring.KeyRing;
+import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.repair.MissingIndexSearch;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.store.CellAddress;
@@ -82,7 +84,7 @@ final class MetadataSync {
     MetadataSync(RealmView zones) {
         this.zones = zones;
         this.root = zones.gateway().root();
-        this.uncached = zones.gateway().store().table(GatewayStorageLayer.ROOT);
+        this.uncached = zones.gateway().uncachedRoot();
     }
 
     /**
@@ -188,7 +190,20 @@ final class MetadataSync {
     }
 
     private CompletableFuture<Boolean> install(RowCompareAndSet change) {
-        return zones.buckets().prepare(change).thenCompose(x -> root.commit(change));
+        return keepMasterKey(change)
+                .thenCompose(x -> zones.buckets().prepare(change))
+                .thenCompose(x -> root.commit(change));
+    }
+
+    /** Saves a master key that a change replaces or removes in the ring, because objects here may need it. */
+    private CompletableFuture<KeySet> keepMasterKey(RowCompareAndSet change) {
+        KeyRing ring = zones.gateway().keyRing();
+        Optional<Bytes> old = change.expected().getOrDefault(KeyRing.MASTER_KEY, Optional.empty());
+        return change.row().equals(KeyRing.MASTER_KEY_ROW)
+                        && old.isPresent()
+                        && !old.equals(change.values().get(KeyRing.MASTER_KEY))
+                ? ring.importKeys(ring.ofMasterKey(old.get()))
+                : completedFuture(KeySet.EMPTY);
     }
 
     /**
@@ -246,7 +261,8 @@ final class MetadataSync {
             if (generation.equals(copied) && start - trustedUntilNanos < 0) {
                 return completedFuture(true);
             }
-            return AsyncLoop.map(SECTIONS, this::copySection).thenApply(sections -> {
+            // The copy is complete only with the keys, but their failure must not hold up a revocation.
+            return AsyncLoop.map(SECTIONS, this::copySection).thenCombine(zones.exchangeKeys(), (sections, keys) -> {
                 boolean complete = !sections.contains(false);
                 copied = complete ? generation : "";
                 trustedUntilNanos = start + Math.max(LONGEST_TRUST.toNanos(), 20 * (zones.nanoTime() - start));

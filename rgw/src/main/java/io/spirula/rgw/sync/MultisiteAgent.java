@@ -13,6 +13,9 @@ import io.spirula.rgw.gateway.MultisiteCallbacks;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.rotation.KeyRingUpkeep;
+import io.spirula.rgw.rotation.KeyRotation;
+import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +63,7 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
     private final MetadataSync metadata;
     private final SyncRpcServer service;
     private final SyncTaskRunner tasks;
+    private final KeyRingUpkeep keyUpkeep;
     private final Map<String, PeerZoneReplicator> peers = new TreeMap<>();
     private String name = "";
     private boolean isWorker;
@@ -77,6 +82,10 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
         metadata = new MetadataSync(zones);
         service = new SyncRpcServer(zones, metadata);
         tasks = new SyncTaskRunner(reactor, gateway.background());
+        keyUpkeep = new KeyRingUpkeep(
+                gateway,
+                reactor,
+                () -> zones.refresh().thenApply(now -> now.isMaster() && !now.isJoining() ? keyZones() : List.of()));
     }
 
     /**
@@ -132,6 +141,33 @@ public final class MultisiteAgent implements MultisiteCallbacks, AutoCloseable {
 
     public PeriodAdmin periods() {
         return new PeriodAdmin(zones);
+    }
+
+    /** Returns all zones of the realm for the work on their key rings, this one first. */
+    public List<KeyZone> keyZones() {
+        KeyZone own = new KeyZone.Local(zones.nameOf(membership().self().id()), gateway());
+        return Stream.concat(Stream.of(own), zones.peers().stream().map(id -> new PeerKeyZone(zones, id)))
+                .toList();
+    }
+
+    /** Returns the operations on the keys of all zones, which pass lines for the operator to {@code out}. */
+    public KeyRotation keyRotation(Consumer<String> out) {
+        if (membership().isJoining()) {
+            throw new SyncException("this cluster is about to join a realm, whose keys it will get");
+        }
+        return new KeyRotation(gateway().keyRing(), keyZones(), reactor(), out);
+    }
+
+    public KeyRingUpkeep keyUpkeep() {
+        return keyUpkeep;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> askMasterForKeys() {
+        return zones.refresh()
+                .thenCompose(now -> now.isMaster()
+                        ? completedFuture(!now.isJoining())
+                        : zones.exchangeKeys().thenApply(x -> false));
     }
 
     public SyncVerifier audit() {

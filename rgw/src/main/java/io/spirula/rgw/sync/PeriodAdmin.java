@@ -6,6 +6,7 @@ import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;
@@ -168,14 +169,14 @@ public final class PeriodAdmin {
             // All zones must get the key for SSE-S3 before they use it, or a new master could make another one.
             return advance(draft)
                     .thenCompose(period -> store.put(ZoneConfigStore.COPIED, period.id())
-                            .thenCompose(x -> zones.gateway().masterKey())
+                            .thenCompose(x -> zones.gateway().keyRing().primary(KeyPurpose.SSE))
                             .thenApply(x -> period));
         });
     }
 
     /**
      * Prepares a cluster that has pulled a realm to join it as a zone. Fails if buckets were created since the pull.
-     * Removes the cluster's own SSE-S3 key, because the master's key will replace it.
+     * Removes the cluster's own keys for tokens and SSE-S3, because the master's keys will replace them.
      */
     public CompletableFuture<Void> prepareJoin() {
         return zones.refresh().thenCompose(membership -> {
@@ -185,7 +186,7 @@ public final class PeriodAdmin {
             return hasBuckets()
                     .thenCompose(has -> has
                             ? failedFuture(new SyncException(HAS_BUCKETS))
-                            : zones.gateway().forgetMasterKey());
+                            : zones.gateway().keyRing().reset());
         });
     }
 

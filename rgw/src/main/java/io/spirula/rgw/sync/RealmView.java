@@ -11,6 +11,7 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicationTargets;
 import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -49,7 +50,7 @@ final class RealmView implements ReplicationTargets {
         this.reactor = reactor;
         this.transport = transport;
         this.marked = marked;
-        this.store = new ZoneConfigStore(gateway.store().table(GatewayStorageLayer.ROOT));
+        this.store = new ZoneConfigStore(gateway.uncachedRoot());
     }
 
     GatewayStorageLayer gateway() {
@@ -147,6 +148,11 @@ final class RealmView implements ReplicationTargets {
 
     ZoneRpcClient master() {
         return link(membership.period().master());
+    }
+
+    /** Merges this zone's key ring and the master zone's. */
+    CompletableFuture<KeyZone.RingState> exchangeKeys() {
+        return new PeerKeyZone(this, membership.period().master()).exchangeWith(gateway.keyRing());
     }
 
     BucketReplica replica(Bucket bucket) {

@@ -21,6 +21,7 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.replica.VersionTransfer;
+import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.scrub.StoredDataReader;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableSection;
@@ -43,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 /** Authenticates and handles the multisite RPCs from other zones. */
 final class SyncRpcServer {
     static final String REPLAY = "this call is a replay of an earlier one";
+
+    /** The words by which callers recognize an older release. */
+    static final String UNKNOWN_CALL = "this gateway does not know the call";
 
     /** The maximum clock skew of a request. */
     private static final Duration MAX_SKEW = Duration.ofMinutes(5);
@@ -89,6 +93,13 @@ final class SyncRpcServer {
                         .thenCompose(x -> metadata.commitForwarded(change)));
         serve(ZoneRpc.GENERATION, (sender, nothing) -> asMaster(sender).thenCompose(x -> metadata.generation()));
         serve(ZoneRpc.METADATA, (sender, range) -> asMaster(sender).thenCompose(x -> metadata.page(range)));
+        KeyZone own = new KeyZone.Local("", zones.gateway());
+        // A zone that has just been removed must not get the keys of the rotation that follows.
+        serve(
+                ZoneRpc.KEYS,
+                (sender, offer) ->
+                        zones.refresh().thenCompose(x -> asPeer(sender)).thenCompose(x -> own.exchange(offer)));
+        serve(ZoneRpc.KEY_USES, (sender, from) -> asPeer(sender).thenCompose(x -> own.scan(from)));
         serve(ZoneRpc.OFFER, (sender, parcels) -> asPeer(sender).thenCompose(x -> receive(sender, parcels)));
         serve(
                 ZoneRpc.COMPARE,
@@ -228,7 +239,7 @@ final class SyncRpcServer {
         String name = in.string();
         BiFunction<CallingZone, Decoder, CompletableFuture<Bytes>> handler = handlers.get(name);
         if (handler == null) {
-            throw new SyncException("this gateway does not know the call '" + name + "': upgrade it");
+            throw new SyncException(UNKNOWN_CALL + " '" + name + "': upgrade it");
         }
         return handler.apply(new CallingZone(in.string(), in.string(), envelope), in);
     }

@@ -8,6 +8,8 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.replica.VersionTransfer;
+import io.spirula.rgw.rotation.KeyUseScan;
+import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.scrub.StoredDataReader;
 import io.spirula.rgw.store.CellAddress;
 import io.spirula.rgw.store.ScanPosition;
@@ -72,6 +74,14 @@ record ZoneRpc<Q, A>(String name, Codec<Q> request, Codec<A> response) {
     /** Returns whether a bucket has objects or unsent changes in the peer zone. Either prevents its deletion. */
     static final ZoneRpc<BucketName, BucketEmptinessResponse> CONTENTS =
             json("contents", BucketName.class, BucketEmptinessResponse.class);
+
+    /** Merges the key rings of two zones. Release 0.1 does not know this call, nor the next one. */
+    static final ZoneRpc<KeyZone.Offer, KeyZone.RingState> KEYS =
+            new ZoneRpc<>("keys", KeyZone.Offer.CODEC, KeyZone.RingState.CODEC);
+
+    /** Continues a scan that counts or rewraps what the ring's keys wrap in the peer zone. */
+    static final ZoneRpc<KeyUseScan.Progress, KeyUseScan.Progress> KEY_USES =
+            json("key-uses", KeyUseScan.Progress.class, KeyUseScan.Progress.class);
 
     private static <Q, A> ZoneRpc<Q, A> json(String name, Class<Q> question, Class<A> answer) {
         return new ZoneRpc<>(name, ZoneJson.codec(question), ZoneJson.codec(answer));

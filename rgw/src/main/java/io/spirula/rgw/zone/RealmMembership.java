@@ -20,6 +20,11 @@ public record RealmMembership(Period period, ZoneIdentity self) {
         return !period.realmId().isEmpty() && !period.master().isEmpty() && !self.id.equals(ZoneIdentity.DEFAULT.id);
     }
 
+    /** Returns whether this cluster has pulled a realm, and is no zone of it yet. */
+    public boolean isJoining() {
+        return !isInRealm() && !period.realmId().isEmpty() && !period.master().isEmpty();
+    }
+
     /** Returns whether this zone commits metadata itself: it is the master zone, or is in no realm. */
     public boolean isMaster() {
         return !isInRealm() || period.master().equals(self.id);

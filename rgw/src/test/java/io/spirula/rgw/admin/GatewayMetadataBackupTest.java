@@ -4,12 +4,16 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IamEntityRegistry;
 import io.spirula.rgw.iam.IamGroup;
 import io.spirula.rgw.iam.IdentityPolicies;
+import io.spirula.rgw.keyring.KeyPurpose;
+import io.spirula.rgw.keyring.KeyRing;
+import io.spirula.rgw.keyring.RingKey;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -24,13 +28,13 @@ class GatewayMetadataBackupTest {
     private final S3Fixture s3 = new S3Fixture();
 
     private GatewayMetadataBackup take() {
-        GatewayMetadataBackup backup =
-                GatewayMetadataBackup.take(s3.gateway.root()).join();
+        GatewayMetadataBackup backup = GatewayMetadataBackup.take(s3.store.table(GatewayStorageLayer.ROOT))
+                .join();
         return GatewayMetadataBackup.CODEC.fromBytes(GatewayMetadataBackup.CODEC.toBytes(backup));
     }
 
     private static ZoneConfigStore zone(S3Fixture of) {
-        return new ZoneConfigStore(of.store.table(GatewayStorageLayer.ROOT));
+        return new ZoneConfigStore(of.gateway.uncachedRoot());
     }
 
     private static void join(S3Fixture gateway, String zone) {
@@ -77,26 +81,35 @@ class GatewayMetadataBackupTest {
     }
 
     @Test
-    void aKeyThatObjectsMayNeedIsNotReplaced() {
-        s3.gateway.masterKey().join();
+    void aMasterKeyThatObjectsMayNeedIsNotReplaced() {
+        s3.slow.excludesOldRelease = false;
+        KeyRing ring = s3.gateway.keyRing();
+        RingKey before = ring.primary(KeyPurpose.SSE).join();
         GatewayMetadataBackup backup = take();
-        var before = s3.gateway
-                .settings()
-                .list(GatewayStorageLayer.ENCRYPTION, "", 1)
-                .join();
-        s3.gateway.forgetMasterKey().join();
-        s3.gateway.masterKey().join();
+        ring.reset().join();
+        ring.primary(KeyPurpose.SSE).join();
         s3.send("PUT", "/newer");
 
         assertThatThrownBy(() -> backup.restore(s3.gateway).join()).hasMessageContaining("another key for SSE-S3");
-
         s3.send("DELETE", "/newer");
         backup.restore(s3.gateway).join();
-        assertThat(s3.gateway
-                        .settings()
-                        .list(GatewayStorageLayer.ENCRYPTION, "", 1)
-                        .join())
-                .isEqualTo(before);
+        assertThat(ring.primary(KeyPurpose.SSE).join()).isEqualTo(before);
+    }
+
+    @Test
+    void theKeysOfABackupDecryptButNeitherEncryptNorOpenSessions() {
+        KeyRing ring = s3.gateway.keyRing();
+        Bytes wrapped = ring.wrap(s3.gateway.newDataKey()).join();
+        GatewayMetadataBackup backup = take();
+        ring.reset().join();
+        RingKey newer = ring.primary(KeyPurpose.SSE).join();
+        assertThatThrownBy(ring.unwrap(wrapped)::join).hasMessageContaining("keyring restore");
+
+        backup.restore(s3.gateway).join();
+
+        assertThat(ring.unwrap(wrapped)).isCompleted();
+        assertThat(ring.primary(KeyPurpose.SSE).join()).isEqualTo(newer);
+        assertThat(ring.tokenKeys().join()).hasSize(1);
     }
 
     @Test

@@ -140,8 +140,9 @@ final class RacedBucket {
 
     private String data(BucketObjects objects, Bytes key, ObjectVersion version) {
         String wrapped = version.attribute(ObjectAttributeNames.ENCRYPTION_KEY);
-        DataKey dataKey =
-                wrapped == null ? null : second.gateway.masterKey().join().unwrap(Bytes.ofHex(wrapped));
+        DataKey dataKey = wrapped == null
+                ? null
+                : second.gateway.keyRing().unwrap(Bytes.ofHex(wrapped)).join();
         Bytes data = objects.read(key, version, dataKey, 0, version.size())
                 .thenCompose(source -> ByteAccumulator.all(source, _ -> {}))
                 .join();

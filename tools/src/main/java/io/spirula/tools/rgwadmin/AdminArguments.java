@@ -24,14 +24,14 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
             realm-new-name retry-delay-ms rgw-realm rgw-zone rgw-zonegroup secret secret-key source-bucket source-zone
             source-zone-id source-zone-ids source-zones standalone start-date status storage-class subuser sync-from
             sync-from-rm tenant tier-type timeout-sec uid upload-wait url zone-id zone-ids zone-new-name zonegroup-id
-            zonegroup-new-name zones
+            zonegroup-new-name zones purpose
             """.split("\\s+"));
 
     private static final Set<String> SWITCHES = Set.of("""
             account-root admin allow-unordered bypass-gc check-objects commit default fix gen-access-key gen-secret
             include-all inconsistent-index master only-new prefix-rm pretty-format purge-data purge-keys purge-objects
             read-only remove-deleted reset-stats show-log-entries show-log-sum skip-data staging sync-from-all
-            sync-stats system dry-run warnings-only yes-i-really-mean-it
+            sync-stats system dry-run retire warnings-only yes-i-really-mean-it
             """.split("\\s+"));
 
     /** Parses the arguments. Underscores and dashes in options are equivalent. */

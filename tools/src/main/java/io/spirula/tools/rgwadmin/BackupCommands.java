@@ -19,7 +19,7 @@ final class BackupCommands {
         commands.put("metadata restore", BackupCommands::restoreAll);
     }
 
-    private static GatewayMetadataBackup read(AdminInvocation session) {
+    static GatewayMetadataBackup read(AdminInvocation session) {
         return read(session.required("infile"));
     }
 
@@ -35,7 +35,9 @@ final class BackupCommands {
     private static void restoreUser(AdminInvocation session) {
         session.required("uid");
         String id = session.parameters().user();
-        User user = AdminCommandFailed.found(read(session).user(id), "ERROR: the backup has no user " + id);
+        GatewayMetadataBackup backup =
+                AdminInvocation.await(read(session).decrypted(session.gateway().keyRing()));
+        User user = AdminCommandFailed.found(backup.user(id), "ERROR: the backup has no user " + id);
         if (!AdminInvocation.await(session.gateway().users().replace(null, user))) {
             throw new AdminCommandFailed(
                     Errno.EEXIST,

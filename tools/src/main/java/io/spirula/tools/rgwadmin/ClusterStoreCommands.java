@@ -70,7 +70,7 @@ record ClusterStoreCommands(RadosStore store, Runnable openGateway, AdminParamet
         if (!isForced()) {
             throw AdminCommandFailed.invalid(
                     "ERROR: if the metadata pool is lost, this removes the last copy of the users,"
-                            + " the buckets and the key for SSE-S3 (requires --yes-i-really-mean-it)");
+                            + " the buckets and the key ring (requires --yes-i-really-mean-it)");
         }
         AdminInvocation.await(store.metadataCopy().discard());
     }

@@ -71,6 +71,7 @@ public final class RadosgwAdmin {
         ZoneGroupCommands.addTo(COMMANDS);
         ZoneCommands.addTo(COMMANDS);
         BackupCommands.addTo(COMMANDS);
+        KeyRingCommands.addTo(COMMANDS);
         ClusterStoreCommands.addTo(COMMANDS);
         SyncStatusCommands.addTo(COMMANDS);
         SyncPolicyCommands.addTo(COMMANDS);

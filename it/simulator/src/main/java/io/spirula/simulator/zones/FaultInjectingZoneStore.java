@@ -97,7 +97,9 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
 
             @Override
             public CompletableFuture<Boolean> commit(RowCompareAndSet change) {
-                return call(change.putsValues(), () -> table.commit(change));
+                return call(
+                        change.putsValues(),
+                        () -> table.commit(change).whenComplete((_, _) -> zone.afterCommit.accept(change)));
             }
 
             @Override
@@ -169,6 +171,11 @@ record FaultInjectingZoneStore(GatewayStore store, SimZone zone, SimHost host, R
     @Override
     public StoreFormat format() {
         return store.format();
+    }
+
+    @Override
+    public boolean excludesOldRelease() {
+        return zone.isFinalized && store.excludesOldRelease();
     }
 
     @Override

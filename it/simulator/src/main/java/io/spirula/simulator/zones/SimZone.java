@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.env.Clock;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.ObjectCursor;
@@ -14,6 +15,7 @@ import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.MemoryStore;
+import io.spirula.rgw.store.RowCompareAndSet;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
@@ -30,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +65,13 @@ final class SimZone {
     int pageEntries = Integer.MAX_VALUE;
 
     SyncLimits limits = SyncLimits.DEFAULT;
+    WrappingKey wrappingKey = WrappingKey.NONE;
+
+    /** False if gateways of release 0.1 may share the store. */
+    boolean isFinalized = true;
+
+    /** Gets each change when the store has answered it, before the gateway learns of that. */
+    Consumer<RowCompareAndSet> afterCommit = _ -> {};
 
     private final SimRealm realm;
     private final MemoryStore memory = new MemoryStore();
@@ -93,8 +103,9 @@ final class SimZone {
             host.restart();
             CompletableFuture<MultisiteAgent> opening = openStore()
                     .thenApply(store -> new FaultInjectingZoneStore(store, SimZone.this, host, random))
-                    .thenCompose(store ->
-                            GatewayStorageLayer.open(store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT))
+                    .thenCompose(store -> GatewayStorageLayer.open(
+                            store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT.with(wrappingKey)))
+                    .thenCompose(gateway -> gateway.keyRing().unlock().thenApply(_ -> gateway))
                     .thenCompose(gateway -> MultisiteAgent.open(gateway, host, realm.transport(this), limits));
             realm.simulation.whenDone(opening, (opened, error) -> {
                 if (error != null) {

@@ -10,6 +10,7 @@ import io.spirula.it.support.Tier;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreFormat;
@@ -54,7 +55,7 @@ class LostMetadataTest extends GatewayStoreScenario {
 
     private Gateway withUsers(int count) {
         Gateway gateway = new Gateway();
-        get(gateway.layer.masterKey());
+        get(gateway.layer.keyRing().primary(KeyPurpose.SSE));
         get(create(gateway, "u", count));
         return gateway;
     }
@@ -315,7 +316,8 @@ class LostMetadataTest extends GatewayStoreScenario {
         loseTable();
         get(pool(GatewayPools.META).setOmap(Bytes.of("table.root"), Map.of(Bytes.of("\0s"), Bytes.ofHex("01000000"))));
         assertThatThrownBy(Gateway::new).hasMessageContaining(RECOVER);
-        assertThatThrownBy(() -> get(gateway.layer.masterKey())).hasMessageContaining(RECOVER);
+        assertThatThrownBy(() -> get(gateway.layer.keyRing().primary(KeyPurpose.SSE)))
+                .hasMessageContaining(RECOVER);
         assertThatThrownBy(() -> recover(false)).hasMessageContaining("--yes-i-really-mean-it replaces them");
         recover(true);
         assertThat(entries(gateway)).isEqualTo(before);

@@ -21,6 +21,7 @@ import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
@@ -648,14 +649,14 @@ class ReplicationTest {
     void aClusterJoinsWithoutBucketsAndWithoutItsOwnKeyForEncryption() {
         SimRealm apart = new SimRealm(new Simulation(1), 1, 1, false);
         MultisiteAgent site = apart.zones.getFirst().site();
-        apart.await(site.gateway().masterKey());
+        apart.await(site.gateway().keyRing().primary(KeyPurpose.SSE));
         Bucket bucket = requireNonNull(apart.await(MultisiteWorkload.create(site.gateway(), "early")));
         apart.await(
                 site.store().put(ZoneConfigStore.PERIOD, a.site().membership().period()));
         assertThatThrownBy(() -> apart.await(site.periods().prepareJoin())).hasMessageContaining("has buckets");
         apart.await(site.gateway().buckets().remove(bucket));
         apart.await(site.periods().prepareJoin());
-        assertThat(apart.await(site.gateway().settings().list("encryption", "", 1)))
+        assertThat(apart.await(site.gateway().keyRing().store().read()).of(KeyPurpose.SSE))
                 .isEmpty();
     }
 }

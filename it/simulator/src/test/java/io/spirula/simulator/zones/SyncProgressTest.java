@@ -14,6 +14,7 @@ import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.CustomerPolicy;
 import io.spirula.rgw.iam.IamEntityRegistry;
+import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.zone.Period;
@@ -176,8 +177,8 @@ class SyncProgressTest {
         assertThat(realm.await(SimRealm.commit(b.site(), group -> group.withMaster("again")))
                         .master())
                 .isEqualTo("again");
-        assertThat(realm.await(b.gateway().settings().list(GatewayStorageLayer.ENCRYPTION, "", 1)))
-                .isEqualTo(realm.await(a.gateway().settings().list(GatewayStorageLayer.ENCRYPTION, "", 1)));
+        assertThat(realm.await(b.gateway().keyRing().primary(KeyPurpose.SSE)))
+                .isEqualTo(realm.await(a.gateway().keyRing().primary(KeyPurpose.SSE)));
     }
 
     /** A master that has been restored from a backup may commit an epoch for the second time. */

@@ -13,7 +13,6 @@ import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.admin.UsageDocument;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.admin.ZoneDocument;
-import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Error;
@@ -122,7 +121,7 @@ public record AdminApi(UserAdmin users, String entry) {
 
     private static CompletableFuture<Response> zone(AdminApiRequest call, boolean wantsStatus) {
         requireGet(call);
-        ZoneConfigStore store = new ZoneConfigStore(call.gateway().store().table(GatewayStorageLayer.ROOT));
+        ZoneConfigStore store = new ZoneConfigStore(call.gateway().uncachedRoot());
         Formatter out = call.formatter();
         return store.membership().thenCompose(membership -> {
             if (wantsStatus) {

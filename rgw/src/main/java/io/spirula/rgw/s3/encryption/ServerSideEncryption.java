@@ -74,7 +74,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         String id = wanted.masterKey();
         ConfiguredKmsKeys keys = gateway.encryption().keys();
         return id == null
-                ? gateway.masterKey().thenApply(master -> encrypted(key, AES256, "", master.wrap(key)))
+                ? gateway.keyRing().wrap(key).thenApply(wrapped -> encrypted(key, AES256, "", wrapped))
                 : CompletableFuture.completedFuture(encrypted(key, KMS, id, keys.wrap(id, key)));
     }
 
@@ -157,14 +157,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
             case KMS ->
                 CompletableFuture.completedFuture(attributes.getOrDefault(ObjectAttributeNames.ENCRYPTION_KEY_ID, ""))
                         .thenApply(id -> call.gateway().encryption().keys().unwrap(id, wrapped));
-            default ->
-                call.gateway().masterKey().thenApply(master -> {
-                    DataKey key = master.unwrap(wrapped);
-                    if (key == null) {
-                        throw new IllegalStateException("the gateway's master key has changed");
-                    }
-                    return key;
-                });
+            default -> call.gateway().keyRing().unwrap(wrapped).thenApply(key -> key);
         };
     }
 

@@ -53,7 +53,10 @@ public final class FileStore implements GatewayStore {
     /** The RocksDB key of the store's format version. It sorts before all tables. */
     static final Bytes FORMAT = Bytes.of("\0format");
 
-    static final Bytes VERSION = Bytes.of("3");
+    static final Bytes VERSION = Bytes.of("4");
+
+    /** The format of release 0.1, which has no key ring. */
+    private static final Bytes OLD_VERSION = Bytes.of("3");
 
     /** The RocksDB key that the health check writes. */
     private static final Bytes PROBE = Bytes.of("\0probe");
@@ -241,8 +244,8 @@ public final class FileStore implements GatewayStore {
 
     private static void checkFormat(Path directory, MetadataDatabase db) {
         Bytes version = db.find(FORMAT);
-        if (version == null) {
-            if (Files.exists(directory.resolve(BLOBS))) {
+        if (version == null || version.equals(OLD_VERSION)) {
+            if (version == null && Files.exists(directory.resolve(BLOBS))) {
                 throw MetadataDatabase.damaged(directory, "its format mark is missing", null);
             }
             try (CommitBatch batch = new CommitBatch(db)) {
@@ -346,6 +349,10 @@ public final class FileStore implements GatewayStore {
             damageLog.warn(line);
             return true;
         });
+    }
+
+    public Path directory() {
+        return directory;
     }
 
     Path blobDirectory() {

@@ -1,0 +1,74 @@
+package io.spirula.rgw.rotation;
+
+import io.spirula.common.env.Reactor;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.keyring.KeyPurpose;
+import io.spirula.rgw.keyring.KeyRing;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A gateway's periodic work on the key ring: it follows changes, and completes the upgrade from release 0.1. */
+public final class KeyRingUpkeep {
+    public static final Duration PERIOD = Duration.ofSeconds(5);
+
+    /** The time between two searches for a master key, which a restore can bring back. */
+    private static final Duration SEARCH_PERIOD = Duration.ofMinutes(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeyRingUpkeep.class);
+
+    private final GatewayStorageLayer gateway;
+    private final Reactor reactor;
+    private final Supplier<CompletableFuture<List<KeyZone>>> zonesIfMaster;
+    private long nextSearchNanos;
+    private boolean hasEncryptedRecords;
+
+    /**
+     * Creates the upkeep for the main reactor.
+     *
+     * @param zonesIfMaster returns all zones, or none if another zone is the master
+     */
+    public KeyRingUpkeep(
+            GatewayStorageLayer gateway, Reactor reactor, Supplier<CompletableFuture<List<KeyZone>>> zonesIfMaster) {
+        this.gateway = gateway;
+        this.reactor = reactor;
+        this.zonesIfMaster = zonesIfMaster;
+        nextSearchNanos = reactor.clock().nanoTime();
+    }
+
+    public CompletableFuture<Void> run() {
+        KeyRing ring = gateway.keyRing();
+        return ring.isFinalized().getAsBoolean()
+                ? ring.store().read().thenCompose(x -> encryptRecords()).thenCompose(x -> replaceMasterKey())
+                : CompletableFuture.allOf();
+    }
+
+    /** Creates the first keys, or replaces the master key by the ring if all zones are ready for it. */
+    public CompletableFuture<Void> replaceMasterKey() {
+        if (!gateway.keyRing().isFinalized().getAsBoolean() || reactor.clock().nanoTime() - nextSearchNanos < 0) {
+            return CompletableFuture.allOf();
+        }
+        return zonesIfMaster
+                .get()
+                .thenCompose(zones -> zones.isEmpty()
+                        ? CompletableFuture.completedFuture(List.<String>of())
+                        : new KeyRotation(gateway.keyRing(), zones, reactor, LOG::info).replaceMasterKey())
+                .thenAccept(waiting -> nextSearchNanos =
+                        reactor.clock().nanoTime() + (waiting.isEmpty() ? SEARCH_PERIOD.toNanos() : 0));
+    }
+
+    private CompletableFuture<Void> encryptRecords() {
+        return hasEncryptedRecords
+                ? CompletableFuture.allOf()
+                : new KeyRotation(
+                                gateway.keyRing(),
+                                List.of(new KeyZone.Local("of this gateway", gateway)),
+                                reactor,
+                                LOG::debug)
+                        .scanAll(KeyPurpose.SECRETS, KeyUseScan.Mode.REWRAP, List.of())
+                        .thenRun(() -> hasEncryptedRecords = true);
+    }
+}

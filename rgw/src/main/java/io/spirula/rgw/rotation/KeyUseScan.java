@@ -1,0 +1,270 @@
+package io.spirula.rgw.rotation;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.env.Futures;
+import io.spirula.common.stream.AsyncLoop;
+import io.spirula.common.stream.LoopStep;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.MultipartUpload;
+import io.spirula.rgw.gateway.MultipartUploads;
+import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.gateway.WrappedDataKey;
+import io.spirula.rgw.keyring.EncryptedRecord;
+import io.spirula.rgw.keyring.EncryptingTable;
+import io.spirula.rgw.keyring.KeyPurpose;
+import io.spirula.rgw.keyring.KeySet;
+import io.spirula.rgw.keyring.RingKey;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.store.CellAddress;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableSection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One step of a scan for everything in a zone that the keys of one purpose wrap. It reads no data of objects. */
+public final class KeyUseScan {
+    private static final int PAGE = 128;
+    private static final int PARALLEL = 32;
+    private static final int MAX_PROBLEMS = 5;
+
+    /** The time after which a step begins no further page, so that another zone gets its answer in time. */
+    private static final Duration STEP = Duration.ofSeconds(3);
+
+    /** The actions of a scan beside counting. */
+    public enum Mode {
+        COUNT,
+        /** Moves what a replaced key wraps to the primary key. */
+        REWRAP,
+        /** Also makes sure that no repair can bring back a version with a replaced key. */
+        BEFORE_ERASURE
+    }
+
+    /** A place in a bucket's index, or in the root table if the bucket's name is empty. */
+    public record Position(String tenant, String bucket, ScanPosition inTable) {
+        Position at(ScanPosition other) {
+            return new Position(tenant, bucket, other);
+        }
+    }
+
+    /**
+     * The state of a scan between two steps.
+     *
+     * @param next null at the end
+     * @param seen the number of records, versions and uploads that were looked at
+     * @param uses the number of those that each key still wraps, by the key's id
+     * @param problems lines about the first few things that could not be checked or rewrapped
+     */
+    public record Progress(
+            KeyPurpose purpose,
+            Mode mode,
+            @Nullable Position next,
+            long seen,
+            long rewrapped,
+            Map<String, Long> uses,
+            List<String> problems) {
+        static Progress start(KeyPurpose purpose, Mode mode) {
+            TableSection first = purpose == KeyPurpose.SECRETS ? TableSection.USER : TableSection.BUCKET;
+            return new Progress(
+                    purpose, mode, new Position("", "", ScanPosition.start(first)), 0, 0, Map.of(), List.of());
+        }
+    }
+
+    private final GatewayStorageLayer gateway;
+    private final KeySet keys;
+    private final Progress from;
+    private final Map<String, Long> uses;
+    private final List<String> problems;
+    private long seen;
+    private long rewrapped;
+
+    KeyUseScan(GatewayStorageLayer gateway, KeySet keys, Progress from) {
+        this.gateway = gateway;
+        this.keys = keys;
+        this.from = from;
+        uses = new TreeMap<>(from.uses);
+        problems = new ArrayList<>(from.problems);
+        seen = from.seen;
+        rewrapped = from.rewrapped;
+    }
+
+    CompletableFuture<Progress> run() {
+        long start = gateway.clock().nanoTime();
+        return AsyncLoop.<Position, Progress>iterate(
+                requireNonNull(from.next),
+                at -> page(at).thenApply(next ->
+                        next.isPresent() && gateway.clock().nanoTime() - start < STEP.toNanos()
+                                ? LoopStep.next(next.get())
+                                : LoopStep.last(new Progress(
+                                        from.purpose, from.mode, next.orElse(null), seen, rewrapped, uses, problems))));
+    }
+
+    private CompletableFuture<Optional<Position>> page(Position at) {
+        if (from.purpose == KeyPurpose.SECRETS) {
+            return records(at.inTable).thenApply(next -> next.map(at::at));
+        }
+        if (at.bucket.isEmpty()) {
+            return nextBucket(at);
+        }
+        return gateway.buckets()
+                .find(at.tenant, at.bucket)
+                .thenCompose(bucket ->
+                        bucket == null ? completedFuture(Optional.<ScanPosition>empty()) : index(bucket, at.inTable))
+                .thenCompose(next -> next.isPresent() ? completedFuture(next.map(at::at)) : nextBucket(at));
+    }
+
+    private CompletableFuture<Optional<ScanPosition>> records(ScanPosition at) {
+        EncryptingTable root = gateway.uncachedRoot();
+        return at.scan(root.table(), PAGE)
+                .thenCompose(page -> AsyncLoop.each(page.entries(), entry -> {
+                            var record =
+                                    new EncryptedRecord(entry.row(), new CellAddress(at.section(), entry.column()));
+                            Optional<RingKey> key = record.keyId(entry.value()).flatMap(keys::find);
+                            return record.isSecret()
+                                    ? visit(
+                                            "a user or a setting",
+                                            key,
+                                            () -> root.encryptAnew(record.row(), record.cell()))
+                                    : CompletableFuture.allOf();
+                        })
+                        .thenApply(x -> Optional.ofNullable(at.after(page))
+                                .or(() -> at.section() == TableSection.USER
+                                        ? Optional.of(ScanPosition.start(TableSection.SETTING))
+                                        : Optional.empty())));
+    }
+
+    private CompletableFuture<Optional<Position>> nextBucket(Position at) {
+        return gateway.buckets().list(at.tenant, at.bucket, 1).thenCompose(found -> {
+            // Uploads come first, because they become versions.
+            var next = found.stream()
+                    .findFirst()
+                    .map(bucket ->
+                            new Position(bucket.tenant(), bucket.name(), ScanPosition.start(TableSection.UPLOAD)));
+            return next.isPresent() && !at.bucket.isEmpty() || from.mode != Mode.BEFORE_ERASURE
+                    ? completedFuture(next)
+                    : gateway.buckets().orphans().thenApply(orphans -> {
+                        orphans.forEach(bucket -> report(nameOf(bucket), "it is being deleted or renamed"));
+                        return next;
+                    });
+        });
+    }
+
+    /** Scans a page of an index. A lost or damaged index must not keep the others from being scanned. */
+    private CompletableFuture<Optional<ScanPosition>> index(Bucket bucket, ScanPosition at) {
+        return (at.section() == TableSection.UPLOAD ? uploads(bucket, at) : versions(bucket, at))
+                .exceptionallyCompose(error -> {
+                    Throwable cause = Futures.cause(error);
+                    if (!(cause instanceof StoreException.Damaged
+                            || cause instanceof StoreException.TableOrBlobNotFound)) {
+                        return CompletableFuture.failedFuture(error);
+                    }
+                    return gateway.buckets().findAgain(bucket).thenApply(present -> {
+                        if (present != null) {
+                            report(nameOf(bucket), cause.getMessage());
+                        }
+                        return Optional.empty();
+                    });
+                });
+    }
+
+    private CompletableFuture<Optional<ScanPosition>> uploads(Bucket bucket, ScanPosition at) {
+        MultipartUploads uploads = gateway.objects(bucket).uploads();
+        return at.scan(gateway.index(bucket), PAGE)
+                .thenCompose(page -> AsyncLoop.each(page.entries(), PARALLEL, entry -> {
+                            MultipartUpload upload = MultipartUpload.CODEC.fromBytes(entry.value());
+                            return visit(bucket, upload.attributes(), () -> uploads.rewrap(entry.row(), upload, keys));
+                        })
+                        .thenApply(x -> Optional.of(
+                                Objects.requireNonNullElse(at.after(page), ScanPosition.start(TableSection.VERSION)))));
+    }
+
+    private CompletableFuture<Optional<ScanPosition>> versions(Bucket bucket, ScanPosition at) {
+        BucketObjects objects = gateway.objects(bucket);
+        return gateway.index(bucket)
+                .scanVersions(at.row(), at.column(), PAGE)
+                .thenCompose(page -> AsyncLoop.each(page.entries(), PARALLEL, entry -> {
+                            ObjectVersion version = ObjectVersion.CODEC.fromBytes(entry.value());
+                            return visit(
+                                            bucket,
+                                            version.attributes(),
+                                            () -> objects.rewrap(entry.row(), version.id(), keys))
+                                    .thenCompose(x -> refreshBacktrace(bucket, entry, version));
+                        })
+                        .thenCompose(x -> page.next() == null ? findDoubtful(bucket) : CompletableFuture.allOf())
+                        .thenApply(x -> Optional.ofNullable(page.next())));
+    }
+
+    /** A rewrap that was killed after its commit has left the old wrapped key in the version's backtrace. */
+    private CompletableFuture<Boolean> refreshBacktrace(Bucket bucket, Table.Entry entry, ObjectVersion version) {
+        return gateway.backtraces()
+                .filter(x -> from.mode == Mode.BEFORE_ERASURE
+                        && WrappedDataKey.in(version.attributes()).isPresent())
+                .map(store -> store.refresh(
+                        gateway.index(bucket), entry.row(), store.format().version(entry.value()), false))
+                .orElseGet(() -> completedFuture(false));
+    }
+
+    private CompletableFuture<Void> findDoubtful(Bucket bucket) {
+        return from.mode != Mode.BEFORE_ERASURE
+                ? CompletableFuture.allOf()
+                : ScanPosition.start(TableSection.DOUBTFUL)
+                        .scan(gateway.index(bucket), 1)
+                        .thenAccept(page -> page.entries()
+                                .forEach(x ->
+                                        report(nameOf(bucket), "it has doubtful objects; restore or remove them")));
+    }
+
+    private CompletableFuture<Void> visit(
+            Bucket bucket, Map<String, String> attributes, Supplier<CompletableFuture<Void>> rewrap) {
+        Optional<RingKey> key = WrappedDataKey.in(attributes).flatMap(keys::wrapperOf);
+        if (key.isEmpty()) {
+            seen++;
+            return CompletableFuture.allOf();
+        }
+        return visit(nameOf(bucket), key, rewrap);
+    }
+
+    /** Counts or rewraps one item. A record in plain text has no key. */
+    private CompletableFuture<Void> visit(
+            String what, Optional<RingKey> key, Supplier<CompletableFuture<Void>> rewrap) {
+        seen++;
+        if (from.mode != Mode.REWRAP || key.isPresent() && !keys.isReplaced(key.get())) {
+            key.ifPresent(used -> uses.merge(used.id(), 1L, Long::sum));
+            return CompletableFuture.allOf();
+        }
+        return rewrap.get().thenRun(() -> rewrapped++).exceptionallyCompose(error -> {
+            Throwable cause = Futures.cause(error);
+            if (cause instanceof StoreException.Damaged
+                    || cause instanceof S3Exception) { // It concerns only this item.
+                report(what, cause.getMessage());
+            } else if (!(cause instanceof StoreException.TableSealed)) {
+                return CompletableFuture.failedFuture(error);
+            }
+            return CompletableFuture.allOf();
+        });
+    }
+
+    private static String nameOf(Bucket bucket) {
+        return "bucket " + bucket.qualifiedName();
+    }
+
+    private void report(String what, @Nullable String problem) {
+        String line = what + ": " + problem;
+        if (problems.size() < MAX_PROBLEMS && !problems.contains(line)) {
+            problems.add(line);
+        }
+    }
+}

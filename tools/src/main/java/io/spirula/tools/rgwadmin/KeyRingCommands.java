@@ -1,0 +1,121 @@
+package io.spirula.tools.rgwadmin;
+
+import io.spirula.common.format.Formatter;
+import io.spirula.rgw.keyring.KeyPurpose;
+import io.spirula.rgw.keyring.KeyRing;
+import io.spirula.rgw.keyring.KeySet;
+import io.spirula.rgw.keyring.RingKey;
+import io.spirula.rgw.rotation.KeyRotation;
+import io.spirula.rgw.rotation.KeyZone;
+import io.spirula.rgw.store.StoreException;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The {@code radosgw-admin} commands for the gateway's key ring. */
+final class KeyRingCommands {
+    private KeyRingCommands() {}
+
+    static void addTo(Map<String, AdminSubcommand> commands) {
+        commands.put("keyring status", KeyRingCommands::show);
+        commands.put("keyring rotate", session -> {
+            run(
+                    session,
+                    (keys, purposes) ->
+                            keys.rotate(purposes, session.parameters().isOn("retire")));
+            if (purposes(session).contains(KeyPurpose.SSE)) {
+                session.out().println("Take a new backup now: the objects need a key that older backups lack.");
+            }
+        });
+        commands.put("keyring rewrap", session -> run(session, KeyRotation::rewrap));
+        commands.put("keyring retire", session -> run(session, KeyRotation::retire));
+        commands.put("keyring restore", KeyRingCommands::restore);
+    }
+
+    private static Set<KeyPurpose> purposes(AdminInvocation session) {
+        if (!session.has("purpose")) {
+            return EnumSet.allOf(KeyPurpose.class);
+        }
+        if (!session.text("purpose").matches("(tokens|sse|secrets)(,(tokens|sse|secrets)){0,2}")) {
+            throw AdminCommandFailed.invalid("ERROR: --purpose is a list of tokens, sse and secrets");
+        }
+        return session.list("purpose").stream()
+                .map(name -> KeyPurpose.valueOf(name.toUpperCase(Locale.ROOT)))
+                .collect(Collectors.toSet());
+    }
+
+    private static void run(
+            AdminInvocation session, BiFunction<KeyRotation, Set<KeyPurpose>, CompletableFuture<Void>> command) {
+        if (Stream.of("bucket", "uid", "tenant").anyMatch(session::has)) {
+            throw AdminCommandFailed.invalid("ERROR: all users and buckets share the keys of the ring");
+        }
+        KeyRotation keys = session.site().keyRotation(line -> {
+            session.out().println(line);
+            session.out().flush();
+        });
+        onReactor(session, () -> command.apply(keys, purposes(session)));
+    }
+
+    private static <T> T onReactor(AdminInvocation session, Supplier<CompletableFuture<T>> work) {
+        return AdminInvocation.await(CompletableFuture.allOf()
+                .thenComposeAsync(_ -> work.get(), session.site().reactor()));
+    }
+
+    private static void restore(AdminInvocation session) {
+        KeyRing ring = session.gateway().keyRing();
+        KeySet before = AdminInvocation.await(ring.store().read());
+        KeySet after =
+                AdminInvocation.await(BackupCommands.read(session).keys(ring).thenCompose(ring::importKeys));
+        session.out().println("added " + (after.keys().size() - before.keys().size()) + " keys, which only decrypt");
+    }
+
+    private static void show(AdminInvocation session) {
+        KeyRing ring = session.gateway().keyRing();
+        KeySet keys = AdminInvocation.await(ring.store().read());
+        List<KeyZone> zones = session.site().keyZones();
+        session.showObject("keyring", out -> {
+            out.put("wrapping_key", orNone(ring.store().wrappedBy()));
+            out.openArray("keys");
+            keys.keys().forEach(key -> out.object("key", () -> write(out, key, keys)));
+            out.close().openArray("other_zones");
+            zones.stream().skip(1).forEach(zone -> out.object("zone", () -> write(session, out, zone, keys)));
+            out.close();
+        });
+    }
+
+    private static void write(Formatter out, RingKey key, KeySet keys) {
+        String state = key.state() != RingKey.State.RETIRED && keys.isReplaced(key)
+                ? "replaced"
+                : key.state().name();
+        out.put("purpose", key.purpose().label())
+                .put("version", key.version())
+                .put("id", key.id())
+                .put("state", state.toLowerCase(Locale.ROOT))
+                .put("since", key.since().truncatedTo(ChronoUnit.SECONDS).toString())
+                .put("was_stored_unwrapped", key.isExposed());
+    }
+
+    private static void write(AdminInvocation session, Formatter out, KeyZone zone, KeySet own) {
+        out.put("name", zone.name());
+        try {
+            KeyZone.RingState state = onReactor(session, () -> zone.exchange(new KeyZone.Offer(KeySet.EMPTY)));
+            out.put("finalized", state.isFinalized())
+                    .put("wrapping_key", orNone(state.wrappedBy()))
+                    .put("has_same_keys", state.keys().equals(own));
+        } catch (StoreException e) {
+            out.put("error", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String orNone(String name) {
+        return name.isEmpty() ? "none" : name;
+    }
+}
