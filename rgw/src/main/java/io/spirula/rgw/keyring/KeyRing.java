@@ -47,8 +47,8 @@ public record KeyRing(
     public CompletableFuture<KeySet> unlock() {
         if (store.hasWrappingKey() && !isFinalized.getAsBoolean()) {
             return CompletableFuture.failedFuture(
-                    new StoreException(
-                            "wrapping_key needs a store that release 0.1 cannot use: run 'radosgw-admin upgrade finalize' first"));
+                    new StoreException("wrapping_key needs a store that release 0.1 cannot use:"
+                            + " run 'radosgw-admin upgrade finalize' first"));
         }
         return store.applyWrappingKey();
     }

@@ -197,8 +197,8 @@ public record KeyRotation(KeyRing ring, List<KeyZone> zones, Reactor reactor, Co
                                     .of(KeyPurpose.TOKENS);
                             gone.forEach(key -> out.accept("erased the " + key + ", which ends its sessions"));
                             if (gone.isEmpty()) {
-                                out.accept(
-                                        "there is no old tokens key; 'keyring rotate --purpose tokens --retire' ends all sessions");
+                                out.accept("there is no old tokens key;"
+                                        + " 'keyring rotate --purpose tokens --retire' ends all sessions");
                             }
                             return synchronizeReachable();
                         }));

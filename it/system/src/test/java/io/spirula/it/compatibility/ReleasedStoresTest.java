@@ -61,6 +61,17 @@ class ReleasedStoresTest {
 
     @ParameterizedTest
     @MethodSource(Release.ALL)
+    void theKeysOfAStandaloneGatewayAreRotated(Release release) throws IOException {
+        StoredData data = unpack(release);
+        assertThat(data.adminOf(StoredData.STANDALONE, "keyring rotate --retire"))
+                .contains("retired the sse key");
+        try (DiskGateway gateway = new DiskGateway(directory.resolve(StoredData.STANDALONE))) {
+            exercise(new S3Contents(gateway));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(Release.ALL)
     void aBackupIsRestored(Release release) throws IOException {
         StoredData data = unpack(release);
         String sources = Stream.of("cluster.backup", "osd.0", "osd.1", "osd.2")
