@@ -194,12 +194,12 @@ class FileStoreTest extends GatewayStoreContract {
         open(directory).close();
         try (MetadataDatabase db = MetadataDatabase.open(directory, false, new DamageLog(directory, REACTOR.clock()));
                 CommitBatch batch = new CommitBatch(db)) {
-            batch.put(FileStore.FORMAT, Bytes.of("4"));
+            batch.put(FileStore.FORMAT, Bytes.of("5"));
             batch.write();
         }
         assertThatThrownBy(() -> open(directory))
                 .hasMessage("the store in '" + directory
-                        + "' has format 4, this program understands 3: use the program that wrote it");
+                        + "' has format 5, this program understands 4: use the program that wrote it");
     }
 
     @Test
