@@ -66,15 +66,16 @@ class S3Client:
     def create_bucket(self, bucket=BUCKET):
         ask(self.connect(), "PUT", self.presign("PUT", "", bucket))
 
-    def encrypt_by_default(self):
-        """Turns SSE-S3 on for the new objects of `BUCKET`."""
-        body = "AES256"
-        for name in "SSEAlgorithm", "ApplyServerSideEncryptionByDefault", "Rule", "ServerSideEncryptionConfiguration":
+    def encrypt_by_default(self, algorithm="AES256", key=None):
+        """Turns SSE-S3 or SSE-KMS on for the new objects of `BUCKET`."""
+        body = f"<SSEAlgorithm>{algorithm}</SSEAlgorithm>" + (f"<KMSMasterKeyID>{key}</KMSMasterKeyID>" if key else "")
+        for name in "ApplyServerSideEncryptionByDefault", "Rule", "ServerSideEncryptionConfiguration":
             body = f"<{name}>{body}</{name}>"
         connection = self.connect()
         ask(connection, "PUT", self.presign("PUT", "", encryption=""), body)
         connection.request("PUT", self.presign("PUT", "encrypted"), "x")
-        expect(connection.getresponse().getheader("x-amz-server-side-encryption"), "a new object is not encrypted")
+        used = connection.getresponse().getheader("x-amz-server-side-encryption")
+        expect(used == algorithm, f"a new object is not encrypted with {algorithm}")
 
     def fill(self, keys, size, connections, bucket=BUCKET):
         """Writes an object of `size` bytes for each of the keys."""

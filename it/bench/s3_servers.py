@@ -19,11 +19,11 @@ PEERS = f"{CHECKOUT}/it/system/target/s3-peers"
 DISKS = [f"data/disk{number}" for number in range(1, 5)]
 
 
-def install_peers():
-    if not os.path.exists(f"{PEERS}/bin/garage"):
-        expect(shutil.which("micromamba"), "the other S3 servers come from conda-forge: install micromamba")
+def install_peers(prefix=PEERS, program="garage", packages=PACKAGES):
+    if not os.path.exists(f"{prefix}/bin/{program}"):
+        expect(shutil.which("micromamba"), "the other servers come from conda-forge: install micromamba")
         channel = ["--override-channels", "-c", "conda-forge"]
-        run("micromamba", "create", "-y", "-p", PEERS, *channel, *PACKAGES, timeout=1800)
+        run("micromamba", "create", "-y", "-p", prefix, *channel, *packages, timeout=1800)
 
 
 class S3Server:

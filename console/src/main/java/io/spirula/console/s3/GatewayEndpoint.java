@@ -1,17 +1,12 @@
 package io.spirula.console.s3;
 
 import io.spirula.common.aws.EndpointUrl;
-import java.io.ByteArrayInputStream;
+import io.spirula.common.http.client.TrustedAuthorities;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The gateway to which the proxy sends a request.
@@ -43,17 +38,8 @@ public record GatewayEndpoint(
      */
     public static SSLContext trusting(String authorities) {
         try {
-            KeyStore store = KeyStore.getInstance("JKS");
-            store.load(null, null);
-            var pem = new ByteArrayInputStream(authorities.getBytes(StandardCharsets.UTF_8));
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                store.setCertificateEntry(Integer.toString(store.size()), certificate);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(null, TrustedAuthorities.of(authorities), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException("the certificate is not valid PEM", e);

@@ -39,25 +39,9 @@ public record ConfiguredKmsKeys(
         }
     }
 
-    private DataKey find(String masterKey) {
+    /** Returns a master key. Fails with InvalidArgument if it does not exist. */
+    public DataKey find(String masterKey) {
         return S3Error.INVALID_ARGUMENT.throwIfNull(
                 keys.getOrDefault(masterKey, forOtherNames), "The key %s does not exist.", masterKey);
-    }
-
-    /**
-     * Encrypts an object's data key with the named SSE-KMS master key. Fails with InvalidArgument if the master key
-     * does not exist.
-     */
-    public Bytes wrap(String masterKey, DataKey key) {
-        return find(masterKey).wrap(key);
-    }
-
-    /**
-     * Decrypts an object's data key with the named SSE-KMS master key. Fails with InvalidArgument if the master key no
-     * longer exists.
-     */
-    public DataKey unwrap(String masterKey, Bytes wrapped) {
-        DataKey key = find(masterKey).unwrap(wrapped);
-        return S3Error.INVALID_ARGUMENT.throwIfNull(key, "The key %s has changed.", masterKey);
     }
 }

@@ -36,6 +36,11 @@ public final class DataKey {
         return new ChunkCipher(Hmac.sha256(secret, salt));
     }
 
+    /** Derives an independent key for a purpose in ASCII, with HMAC-SHA256. */
+    public DataKey derive(String purpose) {
+        return new DataKey(Bytes.wrap(Hmac.sha256(secret, purpose)));
+    }
+
     /** Encrypts another key with this one, as RFC 3394 describes it. */
     public Bytes wrap(DataKey other) {
         return AesKeyWrap.wrap(secret, other.secret);

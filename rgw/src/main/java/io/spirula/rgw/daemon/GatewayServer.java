@@ -16,6 +16,7 @@ import io.spirula.rgw.console.ConsoleEntrance;
 import io.spirula.rgw.console.ConsoleSettings;
 import io.spirula.rgw.console.GatewayConsole;
 import io.spirula.rgw.console.WebIdentitySessions;
+import io.spirula.rgw.crypt.EncryptAllRecord;
 import io.spirula.rgw.gateway.GarbageCollector;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.http.HttpHandler;
@@ -124,6 +125,11 @@ public final class GatewayServer implements AutoCloseable {
             maintainPacks(settings);
         }
         site.start();
+        var encryptAll = new EncryptAllRecord(gateway.store().table(GatewayStorageLayer.ROOT));
+        gateway.background()
+                .start(
+                        "record rgw_crypt_encrypt_all",
+                        () -> encryptAll.write(settings.encryption().encryptAll()));
         if (settings.collectsGarbage()) {
             repeat(
                     "collect garbage",

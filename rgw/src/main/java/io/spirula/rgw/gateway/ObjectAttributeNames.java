@@ -41,6 +41,18 @@ public final class ObjectAttributeNames {
     /** The name of the master key, or the MD5 of the customer's key in base64. */
     public static final String ENCRYPTION_KEY_ID = "encryption-key-id";
 
+    /** The KMS's ciphertext of the intermediate key that wraps the data key. A version with a test key lacks it. */
+    public static final String KMS_CIPHERTEXT = "kms-key";
+
+    /** The encryption context of SSE-KMS, as the client has sent it: JSON in base64. */
+    public static final String KMS_CONTEXT = "kms-context";
+
+    /** Marks a version whose master key was the default key at its upload, so that readers need no right to it. */
+    public static final String KMS_SHARED = "kms-shared";
+
+    /** Marks a version whose request or bucket has asked for a bucket key. */
+    public static final String KMS_BUCKET_KEY = "kms-bucket-key";
+
     /** The id that an imported version had at its source, and has here instead of its sort key. */
     public static final String VERSION_ID = "version-id";
     /** Marks an imported version. The value is a hash of the tags and locks that it last had at its source. */

@@ -62,6 +62,11 @@ public record Caller(
         return identity().account() == null ? tenant : null;
     }
 
+    /** Returns the ID of the caller's IAM account, or else its tenant. */
+    public String accountOrTenant() {
+        return Objects.requireNonNullElse(identity().account(), tenant);
+    }
+
     /** Returns the calling user, or null for role sessions and anonymous requests. */
     public @Nullable User ownUser() {
         return identity() instanceof Identity.User ? user : null;
@@ -125,7 +130,7 @@ public record Caller(
     }
 
     private void describe(ConditionContext context, String type, String resource) {
-        String account = Objects.requireNonNullElse(identity().account(), tenant);
+        String account = accountOrTenant();
         context.add("aws:PrincipalType", type)
                 .add("aws:PrincipalArn", Arn.ofIam(account, resource).toString())
                 .add("aws:PrincipalAccount", account.isEmpty() ? null : account)

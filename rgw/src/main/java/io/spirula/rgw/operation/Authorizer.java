@@ -72,6 +72,7 @@ public final class Authorizer {
             case Right.OwnSession session -> identity.ownSession(session.action(), session.resource());
             case Right.TrustedBy role -> identity.trust(role);
             case Right.ClaimedPolicies claimed -> identity.claimedPolicies(claimed);
+            case Right.OnKmsKey key -> identity.kmsKey(key);
             case Right.OnTopic topic -> identity.topic(topic);
             case Right.Capability capability -> identity.capability(capability);
             case Right.AdminFlag set -> identity.adminFlag(set.flag());

@@ -61,6 +61,15 @@ public final class ConditionContextBuilder {
         return context;
     }
 
+    /** Returns the condition keys for the use of a KMS key with an encryption context. */
+    static ConditionContext ofKms(RequestContext call, Map<String, String> pairs) {
+        return ConditionContext.lazy(call.budget(), context -> {
+            addCommon(context, call);
+            pairs.forEach((name, value) ->
+                    context.add("kms:EncryptionContext:" + name, value).add("kms:EncryptionContextKeys", name));
+        });
+    }
+
     private static void addCommon(ConditionContext context, RequestContext call) {
         context.add("aws:SourceIp", call.request().peer())
                 .add("aws:SecureTransport", Boolean.toString(call.request().secure()))

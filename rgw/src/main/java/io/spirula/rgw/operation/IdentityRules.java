@@ -11,6 +11,7 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.notification.Topic;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.DenialReason;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.IdentityWithPolicies;
@@ -67,6 +68,27 @@ record IdentityRules(RequestContext call) {
         return !call.caller().isAdministrator() && decide(action, resource) == PolicyDecision.DENY
                 ? denial(action, resource)
                 : null;
+    }
+
+    @Nullable
+    S3Exception kmsKey(Right.OnKmsKey right) {
+        if (call.caller().isAdministrator()) {
+            return null;
+        }
+        Arn key = right.resource();
+        if (!key.account().equals(call.caller().accountOrTenant())) {
+            return S3Exception.denied(key + " belongs to another tenant or account.");
+        }
+        IdentityWithPolicies requester = call.caller().requester();
+        ConditionContext conditions = ConditionContextBuilder.ofKms(call, right.context());
+        boolean isAllowed = right.isShared()
+                ? !requester.isDenied(right.action(), key, conditions)
+                : requester.decide(right.action(), key, conditions) == PolicyDecision.ALLOW;
+        return isAllowed
+                ? null
+                : S3Error.ACCESS_DENIED
+                        .exception("The sender may not perform " + right.action() + " on " + key)
+                        .because(() -> new DenialReason(requester, right.action(), key, conditions).text(null));
     }
 
     @Nullable

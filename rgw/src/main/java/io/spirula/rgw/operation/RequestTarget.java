@@ -61,7 +61,7 @@ public record RequestTarget(
     }
 
     /** Returns the ARN of the bucket or the object. */
-    Arn arn() {
+    public Arn arn() {
         return key.isEmpty() ? Arn.ofBucket(tenant, bucket) : Arn.ofObject(tenant, bucket, key.utf8());
     }
 }

@@ -66,6 +66,14 @@ public sealed interface Right {
         }
     }
 
+    /**
+     * An action on a master key of SSE-KMS, which must belong to the caller's IAM account or tenant.
+     *
+     * @param isShared whether this is the default key, which needs no Allow
+     * @param context the encryption context
+     */
+    record OnKmsKey(Action action, Arn resource, boolean isShared, Map<String, String> context) implements Right {}
+
     /** Starting a session with the caller's own rights. */
     record OwnSession(Action action, Arn resource) implements Right {}
 

@@ -173,6 +173,14 @@ public enum Action {
     GET_SESSION_TOKEN("sts:GetSessionToken"),
     TAG_SESSION("sts:TagSession"),
 
+    KMS_DECRYPT("kms:Decrypt"),
+    KMS_GENERATE_DATA_KEY("kms:GenerateDataKey"),
+    // No request needs these, but the policies that are written for AWS name them beside the other two.
+    KMS_DESCRIBE_KEY("kms:DescribeKey"),
+    KMS_ENCRYPT("kms:Encrypt"),
+    KMS_RE_ENCRYPT_FROM("kms:ReEncryptFrom"),
+    KMS_RE_ENCRYPT_TO("kms:ReEncryptTo"),
+
     CREATE_TOPIC("sns:CreateTopic"),
     DELETE_TOPIC("sns:DeleteTopic"),
     GET_TOPIC_ATTRIBUTES("sns:GetTopicAttributes"),

@@ -1,5 +1,6 @@
 package io.spirula.rgw.policy;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,6 +8,13 @@ import org.jspecify.annotations.Nullable;
  * for the global tenant, or the ID of an IAM account.
  */
 public record Arn(String partition, String service, String region, String account, String resource) {
+    private static final Pattern ACCOUNT_ID = Pattern.compile("RGW[0-9]{17}");
+
+    /** Returns whether the ID of an owner is that of an IAM account. */
+    public static boolean isAccountId(String owner) {
+        return ACCOUNT_ID.matcher(owner).matches();
+    }
+
     public static Arn ofBucket(String tenant, String bucket) {
         return new Arn("aws", "s3", "", tenant, bucket);
     }

@@ -50,7 +50,8 @@ record ArnPattern(
     boolean matches(Arn arn, ConditionContext environment) {
         return partition.matches(arn.partition(), environment)
                 && service.matches(arn.service(), environment)
-                && region.matches(arn.region(), environment)
+                // A KMS key is the same in all regions.
+                && (arn.service().equals("kms") || region.matches(arn.region(), environment))
                 && account.matches(arn.account(), environment)
                 && resource.matches(arn.resource(), environment);
     }

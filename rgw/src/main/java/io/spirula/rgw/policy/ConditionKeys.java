@@ -12,7 +12,7 @@ final class ConditionKeys {
             s3:(authType|delimiter|if-match|if-none-match|max-keys|prefix|signatureAge|signatureversion|VersionId)
             s3:(ExistingObjectTag/.+|ObjectCreationOperation|RequestObjectTag(Keys|/.+)|ResourceAccount|x-amz-.+)
             s3:object-lock-(legal-hold|mode|remaining-retention-days|retain-until-date)
-            jwt:(sub|email|preferred_username)
+            jwt:(sub|email|preferred_username) kms:EncryptionContext(Keys|:.+)
             """);
 
     /** The condition keys of AssumeRole requests, including OIDC claims, which begin with the provider's address. */

@@ -1,7 +1,6 @@
 package io.spirula.rgw.policy;
 
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record IdentityWithPolicies(
         Identity identity, List<PolicyDocument> policies, List<PolicyDocument> sessionPolicies) {
-    private static final Pattern ACCOUNT_ID = Pattern.compile("RGW[0-9]{17}");
 
     /**
      * Returns whether this requester needs an explicit Allow even for the resources of its own account. That is true
@@ -47,8 +45,7 @@ public record IdentityWithPolicies(
         PolicyDocument policy = bucket.policyFor(identity, action);
         AccessControlList acl =
                 bucket.effective(objectAcl != null && action.usesObjectAcl() ? objectAcl : bucket.acl());
-        if (identity.account() == null
-                && (policies.isEmpty() || !ACCOUNT_ID.matcher(bucket.owner()).matches())) {
+        if (identity.account() == null && (policies.isEmpty() || !Arn.isAccountId(bucket.owner()))) {
             PolicyDecision decision = decide(action, resource, environment, policy);
             return decision == PolicyDecision.ALLOW || decision == PolicyDecision.PASS && allows(acl, action);
         }
@@ -149,6 +146,13 @@ public record IdentityWithPolicies(
     public boolean isDenied(BucketAccessSettings bucket, Action action, Arn resource, ConditionContext environment) {
         return all(bucket)
                 .anyMatch(policy -> policy.evaluate(identity, action, resource, environment) == PolicyDecision.DENY);
+    }
+
+    /** Returns whether a statement of an identity policy or a session policy denies an action. */
+    public boolean isDenied(Action action, Arn resource, ConditionContext environment) {
+        return PolicyDocument.evaluate(policies, identity, action, resource, environment) == PolicyDecision.DENY
+                || PolicyDocument.evaluate(sessionPolicies, identity, action, resource, environment)
+                        == PolicyDecision.DENY;
     }
 
     /** Returns whether a condition of any policy depends on the tags that an object has. */

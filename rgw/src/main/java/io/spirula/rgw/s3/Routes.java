@@ -4,6 +4,8 @@ import static io.spirula.rgw.operation.DeclaredRights.afterLookup;
 import static io.spirula.rgw.operation.DeclaredRights.onTarget;
 import static io.spirula.rgw.policy.Action.*;
 import static io.spirula.rgw.policy.Action.BYPASS_GOVERNANCE_RETENTION;
+import static io.spirula.rgw.policy.Action.KMS_DECRYPT;
+import static io.spirula.rgw.policy.Action.KMS_GENERATE_DATA_KEY;
 import static io.spirula.rgw.policy.Action.LIST_MULTIPART_UPLOAD_PARTS;
 import static io.spirula.rgw.policy.Action.PUBLISH;
 
@@ -92,8 +94,13 @@ final class Routes {
             """.split("\\s+"));
 
     /** An upload may set an ACL, tags and locks through its headers. */
-    private static final DeclaredRights UPLOAD =
-            onTarget(PUT_OBJECT, PUT_OBJECT_ACL, PUT_OBJECT_TAGGING, PUT_OBJECT_RETENTION, PUT_OBJECT_LEGAL_HOLD);
+    private static final DeclaredRights UPLOAD = onTarget(
+            PUT_OBJECT,
+            PUT_OBJECT_ACL,
+            PUT_OBJECT_TAGGING,
+            PUT_OBJECT_RETENTION,
+            PUT_OBJECT_LEGAL_HOLD,
+            KMS_GENERATE_DATA_KEY);
 
     /** A copy is an upload that also reads its source, with the tags. */
     private static final DeclaredRights COPY = onTarget(
@@ -103,10 +110,13 @@ final class Routes {
             PUT_OBJECT_RETENTION,
             PUT_OBJECT_LEGAL_HOLD,
             GET_OBJECT,
-            GET_OBJECT_TAGGING);
+            GET_OBJECT_TAGGING,
+            KMS_GENERATE_DATA_KEY,
+            KMS_DECRYPT);
 
     /** A download shows the locks that the caller may read. */
-    private static final DeclaredRights DOWNLOAD = onTarget(GET_OBJECT, GET_OBJECT_RETENTION, GET_OBJECT_LEGAL_HOLD);
+    private static final DeclaredRights DOWNLOAD =
+            onTarget(GET_OBJECT, GET_OBJECT_RETENTION, GET_OBJECT_LEGAL_HOLD, KMS_DECRYPT);
 
     private static final DeclaredRights BUCKET_LIST = onTarget(LIST_ALL_MY_BUCKETS, LIST_BUCKET, GET_BUCKET_LOCATION);
 
@@ -161,7 +171,9 @@ final class Routes {
         add("bucket GET website", Website.DOCUMENT::get, GET_BUCKET_WEBSITE);
         add("bucket PUT website", Website.DOCUMENT::put, PUT_BUCKET_WEBSITE, "set_bucket_website");
         add("bucket DELETE website", Website.DOCUMENT::delete, DELETE_BUCKET_WEBSITE);
-        document(BucketEncryption.DOCUMENT, GET_BUCKET_ENCRYPTION, PUT_BUCKET_ENCRYPTION);
+        add("bucket GET encryption", BucketEncryption.DOCUMENT::get, GET_BUCKET_ENCRYPTION);
+        add("bucket PUT encryption", BucketEncryption::put, PUT_BUCKET_ENCRYPTION);
+        add("bucket DELETE encryption", BucketEncryption.DOCUMENT::delete, PUT_BUCKET_ENCRYPTION);
         document(Cors.DOCUMENT, GET_BUCKET_CORS, PUT_BUCKET_CORS);
         add("bucket GET lifecycle", BucketLifecycle::get, GET_LIFECYCLE_CONFIGURATION);
         add("bucket PUT lifecycle", BucketLifecycle::put, PUT_LIFECYCLE_CONFIGURATION);
@@ -197,7 +209,7 @@ final class Routes {
         add("object GET acl", AclOperations::getOfObject, GET_OBJECT_ACL);
         add("object PUT acl", AclOperations::putOfObject, PUT_OBJECT_ACL);
 
-        add("object GET attributes", new GetObjectAttributes(), GET_OBJECT_ATTRIBUTES);
+        add("object GET attributes", new GetObjectAttributes(), onTarget(GET_OBJECT_ATTRIBUTES, KMS_DECRYPT));
         add("object GET tagging", ObjectTagging::get, GET_OBJECT_TAGGING);
         add("object PUT tagging", ObjectTagging.PUT, PUT_OBJECT_TAGGING);
         add("object DELETE tagging", ObjectTagging::delete, DELETE_OBJECT_TAGGING);
@@ -207,8 +219,16 @@ final class Routes {
         add("object PUT legal-hold", LegalHold.PUT, PUT_OBJECT_LEGAL_HOLD);
 
         add("object POST uploads", new CreateMultipartUpload(), UPLOAD, "init_multipart");
-        add("object PUT uploadId", new UploadPart(), PUT_OBJECT, "put_obj");
-        add("object PUT uploadId+copy", new UploadPartCopy(), onTarget(PUT_OBJECT, GET_OBJECT), "put_obj");
+        add(
+                "object PUT uploadId",
+                new UploadPart(),
+                onTarget(PUT_OBJECT, KMS_GENERATE_DATA_KEY, KMS_DECRYPT),
+                "put_obj");
+        add(
+                "object PUT uploadId+copy",
+                new UploadPartCopy(),
+                onTarget(PUT_OBJECT, GET_OBJECT, KMS_GENERATE_DATA_KEY, KMS_DECRYPT),
+                "put_obj");
         add("object POST uploadId", new CompleteMultipartUpload(), PUT_OBJECT, "complete_multipart");
         add("object DELETE uploadId", new AbortMultipartUpload(), ABORT_MULTIPART_UPLOAD, "abort_multipart");
         add(

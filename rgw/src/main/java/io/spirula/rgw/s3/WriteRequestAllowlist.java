@@ -35,7 +35,7 @@ final class WriteRequestAllowlist {
             object-lock-legal-hold object-lock-mode object-lock-retain-until-date
             server-side-encryption server-side-encryption-aws-kms-key-id server-side-encryption-bucket-key-enabled
             server-side-encryption-customer-algorithm server-side-encryption-customer-key
-            server-side-encryption-customer-key-md5
+            server-side-encryption-customer-key-md5 server-side-encryption-context
             """;
     private static final String COPY = OBJECT + """
             copy-source copy-source-if-match copy-source-if-modified-since copy-source-if-none-match

@@ -22,8 +22,8 @@ public final class RequestXmlSchema {
      * The allowed elements of each XML request body. Children follow their element in parentheses, and an asterisk
      * marks elements that may be repeated.
      *
-     * <p>Three kinds of elements are accepted but ignored. DisplayName follows from the ID. BucketKeyEnabled and
-     * RecordsBatchSize only tune costs. TargetGrants is also ignored by upstream Ceph, so that logs stay private.
+     * <p>Three kinds of elements are accepted but ignored. DisplayName follows from the ID. RecordsBatchSize only tunes
+     * costs. TargetGrants is also ignored by upstream Ceph, so that logs stay private.
      */
     private static final String ELEMENTS = """
             AccelerateConfiguration(Status)

@@ -122,10 +122,19 @@ public final class S3Fixture {
         return copy;
     }
 
+    /** Returns another gateway on this store, with other settings of encryption. */
+    public S3Fixture restartedWith(EncryptionSettings encryption) {
+        return new S3Fixture(store, gateway.uniqueName().hashCode(), OPTIONS, encryption);
+    }
+
     private S3Fixture(MemoryStore store, int seed, S3ServiceOptions options) {
+        this(store, seed, options, ENCRYPTION);
+    }
+
+    private S3Fixture(MemoryStore store, int seed, S3ServiceOptions options, EncryptionSettings encryption) {
         this.store = store;
         slow = new SlowStore(store);
-        gateway = GatewayStorageLayer.open(slow, clock, new Random(seed), Duration.ZERO, ENCRYPTION)
+        gateway = GatewayStorageLayer.open(slow, clock, new Random(seed), Duration.ZERO, encryption)
                 .join();
         gateway.enableCache();
         // The clock stands still, so no user may have to wait for another.

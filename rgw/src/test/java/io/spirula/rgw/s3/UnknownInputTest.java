@@ -53,7 +53,7 @@ class UnknownInputTest {
         "GET, /bucket/a?12345, x-a, 200",
         "PUT, /minio/admin/v3/add-user, x-a, 501",
         "PUT, /bucket/a, x-amz-meta-snowball-auto-extract, 501",
-        "PUT, /bucket/a, x-amz-server-side-encryption-context, 501",
+        "PUT, /bucket/a, x-amz-server-side-encryption-context, 400",
         "PUT, /bucket/a, x-amz-future, 501",
         "DELETE, /bucket/a, x-amz-acl, 501",
         "DELETE, /bucket/a?versionid=1, x-a, 501",

@@ -7,6 +7,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.config.OptionSupportCheck;
+import io.spirula.common.config.RgwConf;
 import io.spirula.common.crypto.AesGcm;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
@@ -142,6 +143,13 @@ public final class ServerCommands {
         @Nullable
         String layout;
 
+        @Option(
+                names = "--rgw-crypt-encrypt-all",
+                paramLabel = "SSE",
+                description = "Encrypt all new S3 objects, with AES256 or aws:kms.")
+        @Nullable
+        String encryptAll;
+
         /** The script launch.sh applies this option, because it sizes the JVM. */
         @Option(
                 names = "--memory",
@@ -175,6 +183,17 @@ public final class ServerCommands {
             IdleMemoryRelease.start(2 * directories.size() + 1);
             AesGcm.expectBulkData();
             return launch(options.conf(), isVerbose, (process, log) -> Server.run(process, options, log, System.out));
+        }
+
+        private CephConf withEncryption(CephConf file) {
+            if (encryptAll == null) {
+                return file;
+            }
+            if (lacksGateway
+                    || !RgwConf.RGW_CRYPT_ENCRYPT_ALL.option().permitted().contains(encryptAll)) {
+                throw new ConfigException("--rgw-crypt-encrypt-all is AES256, aws:kms or none, and needs the gateway");
+            }
+            return file.with(RgwConf.RGW_CRYPT_ENCRYPT_ALL, encryptAll);
         }
 
         ServerOptions options(Map<String, String> environment) {
@@ -215,7 +234,7 @@ public final class ServerCommands {
                     ifEmpty.equals("create"),
                     !lacksGateway,
                     given != null ? given : RootKey.in(environment),
-                    conf == null ? CephConf.EMPTY : CephConf.load(conf));
+                    withEncryption(conf == null ? CephConf.EMPTY : CephConf.load(conf)));
         }
     }
 

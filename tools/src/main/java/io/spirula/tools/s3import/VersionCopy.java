@@ -7,6 +7,7 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksumType;
 import io.spirula.rgw.checksum.ObjectChecksum;
 import io.spirula.rgw.crypt.DataKey;
+import io.spirula.rgw.crypt.EncryptAllRecord;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -19,7 +20,6 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.XmlResponses;
-import io.spirula.rgw.s3.encryption.BucketEncryption;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.object.ObjectHeaders;
 import io.spirula.rgw.s3.object.PutObject;
@@ -269,16 +269,8 @@ final class VersionCopy {
                 attributes.put(ObjectAttributeNames.CHECKSUM_TYPE, value.contains("-") ? "COMPOSITE" : "FULL_OBJECT");
             }
         }
-        DataKey dataKey = null;
-        if (headers.has(ENCRYPTION) || BucketEncryption.of(bucket) != null) {
-            ServerSideEncryption encryption =
-                    context.await(() -> ServerSideEncryption.of(context.gateway(), new BucketEncryption(null)));
-            attributes.putAll(encryption.attributes());
-            dataKey = encryption.key();
-        }
-        if (!headers.get(ENCRYPTION, "AES256").equals("AES256")) {
-            warnings.add("it is encrypted with SSE-S3 instead of SSE-KMS");
-        }
+        ServerSideEncryption encryption = encryption(headers.get(ENCRYPTION));
+        attributes.putAll(encryption.attributes());
         if (headers.has("x-amz-missing-meta")) {
             warnings.add("the source withholds metadata that does not fit into headers");
         }
@@ -294,7 +286,23 @@ final class VersionCopy {
                         Bytes.EMPTY,
                         ObjectHeaders.of(headers),
                         () -> attributes)
-                .withKey(dataKey);
+                .withKey(encryption.key());
+    }
+
+    /** Returns the default encryption here, or else SSE-S3 if the source or the zone's gateways encrypt. */
+    private ServerSideEncryption encryption(@Nullable String atSource) {
+        GatewayStorageLayer gateway = context.gateway();
+        ServerSideEncryption encryption = context.await(() -> ServerSideEncryption.ofBucket(gateway, bucket));
+        String wanted = atSource;
+        if (encryption.key() == null && wanted == null) {
+            wanted = context.await(() -> new EncryptAllRecord(gateway.store().table(GatewayStorageLayer.ROOT)).read());
+        }
+        if (wanted != null && !wanted.equals("AES256") && !encryption.isKms()) {
+            warnings.add("it is encrypted with SSE-S3 instead of SSE-KMS");
+        }
+        return encryption.key() == null && wanted != null
+                ? context.await(() -> ServerSideEncryption.ofSseS3(gateway))
+                : encryption;
     }
 
     private Map<String, String> attributes(TagsAndLocks changeable) {

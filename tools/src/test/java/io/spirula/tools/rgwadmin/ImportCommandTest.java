@@ -6,6 +6,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Headers;
 import io.spirula.it.support.Tier;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.crypt.EncryptAllRecord;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.tools.rgwadmin.TestGateway.Reply;
@@ -461,5 +463,16 @@ class ImportCommandTest {
         source.quirk = (request, server) -> server.apply(request.replace("?policy", "?acl"));
         assertThat(run()).contains("policy").endsWith("= 1");
         assertThat(target.send("GET", "/bkt/a", "", Map.of()).status()).isEqualTo(404);
+    }
+
+    @Test
+    void objectsAreEncryptedIfTheGatewaysOfTheZoneEncryptAll() {
+        source.put("/bkt/a", "text");
+        new EncryptAllRecord(target.store.table(GatewayStorageLayer.ROOT))
+                .write("AES256")
+                .join();
+        assertThat(run()).endsWith("= 0");
+        assertThat(target.ok("GET", "/bkt/a", "").headers().get("x-amz-server-side-encryption"))
+                .isEqualTo("AES256");
     }
 }

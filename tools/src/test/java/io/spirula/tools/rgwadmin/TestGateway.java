@@ -74,7 +74,7 @@ final class TestGateway implements Clock, AutoCloseable {
     volatile Instant time = Instant.parse("2020-02-03T04:05:06Z");
 
     private final NettyReactor reactor = NettyReactor.start("gateway");
-    private final MemoryStore store = new MemoryStore();
+    final MemoryStore store = new MemoryStore();
     private final AwsRequestSigner signer = new AwsRequestSigner(new AwsCredentials("A", "S"), "us-east-1", "s3");
     private final S3Service service;
     private final HttpServer frontend;

@@ -162,4 +162,12 @@ public final class CephConf {
     public String source() {
         return source;
     }
+
+    /** Returns a copy in which an option has this value for all entities. */
+    public CephConf with(Setting<?> option, String value) {
+        List<ConfParser.OptionOrSectionLine> changed = new ArrayList<>(lines);
+        changed.removeIf(line -> line.key().equals(option.name()));
+        changed.add(new ConfParser.OptionOrSectionLine(0, "global", option.name(), value));
+        return new CephConf(source, changed);
+    }
 }

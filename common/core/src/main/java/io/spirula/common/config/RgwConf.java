@@ -33,14 +33,32 @@ public final class RgwConf {
     public static final Setting<String> RGW_CORS_DEFAULT_ORIGINS = ALL.text("rgw_cors_default_origins", "")
             .services("rgw")
             .about("origins of web pages that may use buckets without a CORS configuration");
+    public static final Setting<String> RGW_CRYPT_ENCRYPT_ALL = ALL.text("rgw_crypt_encrypt_all", "none")
+            .oneOf("none", "AES256", "aws:kms")
+            .services("rgw")
+            .about("encryption of the new objects for which neither request nor bucket names one");
     public static final Setting<Boolean> RGW_CRYPT_REQUIRE_SSL = ALL.bool("rgw_crypt_require_ssl", true)
             .services("rgw")
             .about("refuse requests for encryption that arrive without TLS");
+    public static final Setting<String> RGW_CRYPT_S3_KMS_BACKEND = ALL.text("rgw_crypt_s3_kms_backend", "barbican")
+            .oneOf("barbican", "vault", "testing", "kmip")
+            .services("rgw")
+            .about("source of the keys for SSE-KMS: vault, or testing (also if unset); the others are refused");
+    public static final Setting<Duration> RGW_CRYPT_S3_KMS_CACHE_TTL = ALL.seconds(
+                    "rgw_crypt_s3_kms_cache_ttl", OptionType.SECS, 60)
+            .min("0")
+            .max("86400")
+            .services("rgw")
+            .about("lifetime of keys from Vault in the cache, which bounds the delay of a revocation");
+    public static final Setting<String> RGW_CRYPT_S3_KMS_DEFAULT_KEY_ID = ALL.text(
+                    "rgw_crypt_s3_kms_default_key_id", "")
+            .services("rgw")
+            .about("key for SSE-KMS if a request names none; all users may use it");
     public static final Setting<String> RGW_CRYPT_S3_KMS_ENCRYPTION_KEYS = ALL.text(
                     "rgw_crypt_s3_kms_encryption_keys", "")
             .level("dev")
             .services("rgw")
-            .about("keys for SSE-KMS, as pairs of the form id=base64");
+            .about("test keys for SSE-KMS, as pairs of the form id=base64");
     public static final Setting<String> RGW_CRYPT_VAULT_ADDR = ALL.text("rgw_crypt_vault_addr", "")
             .services("rgw")
             .seeAlso("rgw_crypt_s3_kms_backend", "rgw_crypt_vault_auth", "rgw_crypt_vault_prefix")

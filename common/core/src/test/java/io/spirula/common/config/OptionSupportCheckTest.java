@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.types.EntityType;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,10 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OptionSupportCheckTest {
     @Test
     void exactlyThePromisesHaveARule() {
+        List<Option> partlySupported =
+                List.of(RgwConf.RGW_CRYPT_S3_KMS_BACKEND.option(), RgwConf.RGW_CRYPT_VAULT_SECRET_ENGINE.option());
         for (Option option : OptionTable.all()) {
             assertThat(OptionSupportCheck.refusal(option.name(), "x=true") != null)
                     .as(option.name())
-                    .isEqualTo(option.effect() == Option.SupportLevel.PROMISE);
+                    .isEqualTo(option.effect() == Option.SupportLevel.PROMISE || partlySupported.contains(option));
         }
     }
 
@@ -24,6 +27,8 @@ class OptionSupportCheckTest {
     @CsvSource({
         "CLIENT, rgw_run_sync_thread, 0, 1",
         "CLIENT, rgw_s3_auth_use_rados, false, TRUE",
+        "CLIENT, rgw_crypt_s3_kms_backend, kmip, vault",
+        "CLIENT, rgw_crypt_vault_secret_engine, kv, transit",
         "CLIENT, rgw_backend_store, dbstore, rados",
         "OSD, bluestore_block_wal_path, /dev/x, ''",
         "MDS, cephx_require_signatures, yes, false"

@@ -18,6 +18,11 @@ public interface Kms {
      * @param ciphertext the key as the master key has encrypted it, in printable ASCII without blanks
      */
     record GeneratedKey(Bytes plaintext, String ciphertext) {
+        /** Returns the start of the ciphertext, which names the master key's version, such as {@code vault:v1:}. */
+        public String version() {
+            return ciphertext.substring(0, ciphertext.lastIndexOf(':') + 1);
+        }
+
         @Override
         public String toString() {
             return ciphertext;

@@ -8,20 +8,16 @@ import static io.spirula.common.config.RgwConf.RGW_CRYPT_VAULT_VERIFY_SSL;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.http.client.TrustedAuthorities;
 import io.spirula.common.http.client.UnverifiedTls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the certificates for connections to Vault. */
@@ -69,21 +65,6 @@ final class VaultTls {
             return UnverifiedTls.trustManagers();
         }
         String file = config.get(RGW_CRYPT_VAULT_SSL_CACERT);
-        if (file.isEmpty()) {
-            return null;
-        }
-        KeyStore authorities = KeyStore.getInstance("PKCS12");
-        authorities.load(null, null);
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                authorities.setCertificateEntry("ca" + authorities.size(), authority);
-            }
-        }
-        if (authorities.size() == 0) {
-            throw new ConfigException("rgw_crypt_vault_ssl_cacert: there is no certificate in " + file);
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(authorities);
-        return factory.getTrustManagers();
+        return file.isEmpty() ? null : TrustedAuthorities.of(Files.readString(Path.of(file)));
     }
 }

@@ -46,7 +46,7 @@ import software.amazon.awssdk.services.s3.model.S3Request;
 class ServiceModelTest {
     /** The members without an effect, as patterns of "operation member", with the reasons. */
     private static final Map<String, String> HARMLESS = Map.ofEntries(
-            Map.entry(".* BucketKeyEnabled", "It only saves calls of a key service."),
+            Map.entry(".* BucketKeyEnabled", "It only applies to SSE-KMS."),
             Map.entry(".* OptionalObjectAttributes", "No object is ever being restored."),
             Map.entry("CopyObject AnnotationDirective", "No object has annotations."),
             Map.entry("ListParts SSECustomer.*", "The checksums of parts are not encrypted."),

@@ -1,10 +1,14 @@
 package io.spirula.rgw.s3.encryption;
 
+import io.spirula.common.http.message.Response;
+import io.spirula.rgw.crypt.KmsKeyName;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
+import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +28,29 @@ public record BucketEncryption(@Nullable String masterKey) {
     public static @Nullable BucketEncryption of(Bucket bucket) {
         XmlElement document = DOCUMENT.of(bucket);
         return document == null ? null : parse(document);
+    }
+
+    /** Returns the encryption for a valid algorithm. With aws:kms, null stands for the default key. */
+    static BucketEncryption named(String algorithm, @Nullable String masterKey) {
+        return new BucketEncryption(
+                masterKey == null && algorithm.equals(ServerSideEncryption.KMS) ? KmsKeyName.DEFAULT_ALIAS : masterKey);
+    }
+
+    /** Answers PutBucketEncryption. A default of aws:kms may lack a key only if the gateway has a default key. */
+    public static CompletableFuture<Response> put(RequestContext call) {
+        return call.xml(DOCUMENT.root()).thenCompose(document -> {
+            if (!named(ServerSideEncryption.KMS, null).equals(parse(document))) {
+                return DOCUMENT.store(call, document);
+            }
+            S3Error.MALFORMED_XML.throwIf(
+                    call.gateway().encryption().defaultKey() == null, "The gateway has no default key for aws:kms.");
+            return DOCUMENT.store(call, document);
+        });
+    }
+
+    static boolean hasBucketKey(Bucket bucket) {
+        XmlElement document = DOCUMENT.of(bucket);
+        return document != null && Boolean.parseBoolean(document.path("Rule").value("BucketKeyEnabled"));
     }
 
     /** Fails with AccessDenied if the bucket's encryption configuration blocks SSE-C uploads. */
@@ -52,9 +79,9 @@ public record BucketEncryption(@Nullable String masterKey) {
         String algorithm = rule.required("SSEAlgorithm");
         String masterKey = rule.value("KMSMasterKeyID");
         boolean managed = algorithm.equals(ServerSideEncryption.KMS);
-        if (!managed && !algorithm.equals(ServerSideEncryption.AES256) || managed != (masterKey != null)) {
-            throw XmlElement.malformed("The algorithm must be AES256, or aws:kms with a master key.");
+        if (!managed && (!algorithm.equals(ServerSideEncryption.AES256) || masterKey != null)) {
+            throw XmlElement.malformed("The algorithm must be AES256 without a master key, or aws:kms.");
         }
-        return new BucketEncryption(masterKey);
+        return named(algorithm, masterKey);
     }
 }

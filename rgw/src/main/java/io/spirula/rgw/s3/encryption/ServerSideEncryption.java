@@ -3,7 +3,6 @@ package io.spirula.rgw.s3.encryption;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.http.message.Response;
-import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -12,6 +11,8 @@ import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.RequestContext;
+import io.spirula.rgw.operation.RequestTarget;
+import io.spirula.rgw.policy.Action;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,21 +32,23 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     private static final String CUSTOMER = "customer";
     private static final String HEADER = "x-amz-server-side-encryption";
     private static final String MASTER_KEY = "x-amz-server-side-encryption-aws-kms-key-id";
+    private static final String BUCKET_KEY = "x-amz-server-side-encryption-bucket-key-enabled";
+
+    /** The most sensitive part of a version that a request reads. */
+    public enum Reading {
+        HEADERS,
+        CHECKSUMS,
+        DATA
+    }
 
     /** Returns the encryption that the headers of an upload ask for, or the default of its bucket. */
     public static CompletableFuture<ServerSideEncryption> ofUpload(RequestContext call) {
         String algorithm = call.headers().get(HEADER);
         String masterKey = call.headers().get(MASTER_KEY);
         CustomerKey customer = CustomerKey.of(call, CustomerKey.HEADERS);
-        if (masterKey == null
-                && KMS.equals(algorithm)
-                && call.gateway().encryption().keys().forOtherNames() != null) {
-            masterKey = "alias/aws/s3"; // Amazon's default key
-        }
-        boolean known = algorithm == null
-                ? masterKey == null
-                : algorithm.equals(AES256) ? masterKey == null : algorithm.equals(KMS) && masterKey != null;
-        if (!known || customer != null && algorithm != null) {
+        String context = call.headers().get(EncryptionContext.HEADER, "");
+        boolean known = KMS.equals(algorithm) || masterKey == null && (algorithm == null || algorithm.equals(AES256));
+        if (!known || customer != null && (algorithm != null || !context.isEmpty())) {
             throw S3Error.INVALID_ARGUMENT.exception("The headers for server-side encryption do not fit together.");
         }
         if (customer != null) {
@@ -54,28 +57,52 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
             return CompletableFuture.completedFuture(
                     encrypted(key, CUSTOMER, customer.md5(), customer.key().wrap(key)));
         }
-        return algorithm == null
-                ? ofBucket(call.gateway(), call.bucket())
-                : of(call.gateway(), new BucketEncryption(masterKey));
-    }
-
-    /** Returns the default encryption for a new version in a bucket. */
-    public static CompletableFuture<ServerSideEncryption> ofBucket(GatewayStorageLayer gateway, Bucket bucket) {
-        return of(gateway, BucketEncryption.of(bucket));
-    }
-
-    /** Returns an encryption with a new data key, or none for null. */
-    public static CompletableFuture<ServerSideEncryption> of(
-            GatewayStorageLayer gateway, @Nullable BucketEncryption wanted) {
-        if (wanted == null) {
-            return CompletableFuture.completedFuture(new ServerSideEncryption(null, Map.of()));
+        BucketEncryption wanted = algorithm == null
+                ? defaultOf(call.gateway(), call.bucket())
+                : BucketEncryption.named(algorithm, masterKey);
+        if (wanted == null || wanted.masterKey() == null) {
+            S3Error.INVALID_ARGUMENT.throwUnless(context.isEmpty(), "An encryption context needs aws:kms.");
+            return wanted == null ? none() : ofSseS3(call.gateway());
         }
+        boolean hasBucketKey = call.headers().has(BUCKET_KEY)
+                ? Boolean.parseBoolean(call.headers().get(BUCKET_KEY))
+                : BucketEncryption.hasBucketKey(call.bucket());
+        KmsEncryption kms = KmsEncryption.ofNew(call.gateway().encryption(), wanted.masterKey(), context, hasBucketKey);
+        kms.require(call, Action.KMS_GENERATE_DATA_KEY, call.target());
+        return kms.encrypt(call.gateway());
+    }
+
+    /** Returns the default encryption for a version that the gateway itself writes to a bucket. */
+    public static CompletableFuture<ServerSideEncryption> ofBucket(GatewayStorageLayer gateway, Bucket bucket) {
+        BucketEncryption wanted = defaultOf(gateway, bucket);
+        if (wanted == null || wanted.masterKey() == null) {
+            return wanted == null ? none() : ofSseS3(gateway);
+        }
+        KmsEncryption kms = KmsEncryption.ofNew(
+                gateway.encryption(), wanted.masterKey(), "", BucketEncryption.hasBucketKey(bucket));
+        kms.requireUsableFor(bucket);
+        return kms.encrypt(gateway);
+    }
+
+    private static @Nullable BucketEncryption defaultOf(GatewayStorageLayer gateway, Bucket bucket) {
+        BucketEncryption own = BucketEncryption.of(bucket);
+        String all = gateway.encryption().encryptAll();
+        return own != null || all == null ? own : BucketEncryption.named(all, null);
+    }
+
+    private static CompletableFuture<ServerSideEncryption> none() {
+        return CompletableFuture.completedFuture(new ServerSideEncryption(null, Map.of()));
+    }
+
+    /** Returns SSE-S3 with a new data key. */
+    public static CompletableFuture<ServerSideEncryption> ofSseS3(GatewayStorageLayer gateway) {
         DataKey key = gateway.newDataKey();
-        String id = wanted.masterKey();
-        ConfiguredKmsKeys keys = gateway.encryption().keys();
-        return id == null
-                ? gateway.keyRing().wrap(key).thenApply(wrapped -> encrypted(key, AES256, "", wrapped))
-                : CompletableFuture.completedFuture(encrypted(key, KMS, id, keys.wrap(id, key)));
+        return gateway.keyRing().wrap(key).thenApply(wrapped -> encrypted(key, AES256, "", wrapped));
+    }
+
+    /** Returns whether this is SSE-KMS. */
+    public boolean isKms() {
+        return KMS.equals(attributes.get(ObjectAttributeNames.ENCRYPTION));
     }
 
     private static ServerSideEncryption encrypted(DataKey key, String kind, String keyId, Bytes wrapped) {
@@ -89,7 +116,12 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
 
     /** Returns whether a version's data key is wrapped by the same key as this one, or neither is encrypted. */
     public boolean hasMasterKeyOf(ObjectVersion version) {
-        return Stream.of(ObjectAttributeNames.ENCRYPTION, ObjectAttributeNames.ENCRYPTION_KEY_ID)
+        return Stream.of(
+                        ObjectAttributeNames.ENCRYPTION,
+                        ObjectAttributeNames.ENCRYPTION_KEY_ID,
+                        ObjectAttributeNames.KMS_CIPHERTEXT,
+                        ObjectAttributeNames.KMS_CONTEXT,
+                        ObjectAttributeNames.KMS_SHARED)
                 .allMatch(name -> Objects.equals(attributes.get(name), version.attribute(name)));
     }
 
@@ -98,17 +130,32 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return headers.has(HEADER) || headers.has(CustomerKey.HEADERS + "algorithm");
     }
 
-    /** Returns the data key of the object version that a request reads, or null if it is not encrypted. */
-    public static CompletableFuture<@Nullable DataKey> ofRead(RequestContext call, ObjectVersion version) {
+    /**
+     * Returns the data key of the object version that a request reads, or null if it is not encrypted. A request for
+     * metadata does not call the KMS, and may also get null. As on AWS, it needs the right to the key only for
+     * checksums.
+     */
+    public static CompletableFuture<@Nullable DataKey> ofRead(
+            RequestContext call, ObjectVersion version, Reading reading) {
         if (call.headers().has(HEADER) || call.headers().has(MASTER_KEY)) {
             throw S3Error.INVALID_ARGUMENT.exception("The header " + HEADER + " is for uploads only.");
         }
-        return find(call, version.attributes(), CustomerKey.HEADERS);
+        if (reading == Reading.DATA || version.attribute(ObjectAttributeNames.KMS_CIPHERTEXT) == null) {
+            return find(call, call.target(), version.attributes(), CustomerKey.HEADERS);
+        }
+        if (reading == Reading.CHECKSUMS) {
+            KmsEncryption.ofStored(version.attributes()).require(call, Action.KMS_DECRYPT, call.target());
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Returns the data key of a copy's source version, or null if it is not encrypted. */
     public static CompletableFuture<@Nullable DataKey> ofSource(RequestContext call, ObjectVersion version) {
-        return find(call, version.attributes(), CustomerKey.SOURCE_HEADERS);
+        return find(
+                call,
+                RequestTarget.ofCopySource(call.tenant(), call.headers()),
+                version.attributes(),
+                CustomerKey.SOURCE_HEADERS);
     }
 
     /** Returns the data key for the parts of a multipart upload, or null if they are not encrypted. */
@@ -118,7 +165,14 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         } else if (CustomerKey.of(call, CustomerKey.HEADERS) != null) {
             throw S3Error.INVALID_REQUEST.exception("The upload was created without a customer's key.");
         }
-        return find(call, upload.attributes(), CustomerKey.HEADERS);
+        String kind = upload.attributes().get(ObjectAttributeNames.ENCRYPTION);
+        S3Error.INVALID_REQUEST.throwIf(
+                kind == null && call.gateway().encryption().encryptAll() != null,
+                "The upload was created without encryption, which this gateway requires. Start it again.");
+        if (KMS.equals(kind)) {
+            KmsEncryption.ofStored(upload.attributes()).require(call, Action.KMS_GENERATE_DATA_KEY, call.target());
+        }
+        return find(call, call.target(), upload.attributes(), CustomerKey.HEADERS);
     }
 
     /** Fails if an upload is encrypted with a customer's key, and the request does not have that key. */
@@ -128,7 +182,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         }
     }
 
-    private static Bytes wrappedKey(Map<String, String> attributes) {
+    static Bytes wrappedKey(Map<String, String> attributes) {
         return Bytes.ofHex(attributes.getOrDefault(ObjectAttributeNames.ENCRYPTION_KEY, ""));
     }
 
@@ -146,7 +200,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
     }
 
     private static CompletableFuture<@Nullable DataKey> find(
-            RequestContext call, Map<String, String> attributes, String customerHeaders) {
+            RequestContext call, RequestTarget object, Map<String, String> attributes, String customerHeaders) {
         String kind = attributes.get(ObjectAttributeNames.ENCRYPTION);
         if (kind == null) {
             return CompletableFuture.completedFuture(null);
@@ -154,9 +208,11 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         Bytes wrapped = wrappedKey(attributes);
         return switch (kind) {
             case CUSTOMER -> CompletableFuture.completedFuture(unwrap(call, customerHeaders, wrapped));
-            case KMS ->
-                CompletableFuture.completedFuture(attributes.getOrDefault(ObjectAttributeNames.ENCRYPTION_KEY_ID, ""))
-                        .thenApply(id -> call.gateway().encryption().keys().unwrap(id, wrapped));
+            case KMS -> {
+                KmsEncryption kms = KmsEncryption.ofStored(attributes);
+                kms.require(call, Action.KMS_DECRYPT, object);
+                yield kms.decrypt(call.gateway(), attributes);
+            }
             default -> call.gateway().keyRing().unwrap(wrapped).thenApply(key -> key);
         };
     }
@@ -172,6 +228,15 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
             return response.with(CustomerKey.HEADERS + "algorithm", AES256)
                     .with(CustomerKey.HEADERS + "key-md5", keyId);
         }
+        if (attributes.containsKey(ObjectAttributeNames.KMS_BUCKET_KEY)) {
+            response.with(BUCKET_KEY, "true");
+        }
         return kind.equals(KMS) ? response.with(HEADER, KMS).with(MASTER_KEY, keyId) : response.with(HEADER, AES256);
+    }
+
+    /** Adds the encryption context to a response. As on AWS, only the request that has set it gets it back. */
+    public static Response writeContext(Response response, Map<String, String> attributes) {
+        String context = attributes.get(ObjectAttributeNames.KMS_CONTEXT);
+        return context == null ? response : response.with(EncryptionContext.HEADER, context);
     }
 }

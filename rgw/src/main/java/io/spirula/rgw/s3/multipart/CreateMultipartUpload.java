@@ -30,6 +30,7 @@ public final class CreateMultipartUpload implements S3Operation {
                     .text("UploadId", upload.id());
             Response response = XmlResponses.xml(xml.end("InitiateMultipartUploadResult"));
             checksum.write(response);
+            ServerSideEncryption.writeContext(response, upload.attributes());
             ExpirationHeaders.write(response, call, upload);
             return ServerSideEncryption.write(response, upload.attributes());
         });

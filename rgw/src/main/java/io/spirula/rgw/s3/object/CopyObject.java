@@ -76,7 +76,7 @@ public final class CopyObject implements S3Operation {
             // Otherwise the old data would replace a write of the key that was acknowledged meanwhile.
             BucketObjects target = hasSameKey ? call.objects().requiring(source::requireUnchanged) : call.objects();
             return source.read(call, 0, original.size(), checksum, body -> {
-                call.keepAlive().start(source.responseHeaders(attributes));
+                call.keepAlive().start(responseHeaders(source, attributes));
                 NewObjectMetadata draft = new NewObjectMetadata(
                         object.acl().owner(),
                         StorageClasses.of(call),
@@ -128,6 +128,12 @@ public final class CopyObject implements S3Operation {
                         done -> call.objects().replaceMetadata(call.key(), original, draft, WriteConditions.of(call)));
     }
 
+    private static Headers responseHeaders(CopySource source, Map<String, String> attributes) {
+        Response response = ServerSideEncryption.writeContext(Response.of(200), attributes);
+        source.responseHeaders(attributes).forEach(response::with);
+        return response.headers();
+    }
+
     private static Response respond(RequestContext call, CopySource source, ObjectVersion version) {
         XmlWriter xml = XmlWriter.s3("CopyObjectResult")
                 .text("LastModified", version.modified())
@@ -138,7 +144,7 @@ public final class CopyObject implements S3Operation {
         if (call.bucket().versioning() == Versioning.ENABLED) {
             response.with("x-amz-version-id", version.id());
         }
-        source.responseHeaders(version.attributes()).forEach(response::with);
+        responseHeaders(source, version.attributes()).forEach(response::with);
         return response;
     }
 

@@ -12,6 +12,7 @@ import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
+import io.spirula.rgw.s3.encryption.ServerSideEncryption.Reading;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,7 @@ public final class GetObject implements S3Operation {
     /** Adds the checksums of the returned data if the request asks for them. */
     private static Response withChecksums(
             RequestContext call, Response response, ObjectVersion version, Map<String, String> checksums) {
-        if ("ENABLED".equalsIgnoreCase(call.headers().get("x-amz-checksum-mode"))) {
+        if (wantsChecksums(call)) {
             ChecksumHeaders.write(response, checksums, version.attribute(ObjectAttributeNames.CHECKSUM_TYPE));
         }
         return response;
@@ -124,11 +125,16 @@ public final class GetObject implements S3Operation {
             response.with("content-range", range.contentRange(version.size()));
         }
         ServerSideEncryption.write(response, version.attributes());
+        Reading ofHead = wantsChecksums(call) ? Reading.CHECKSUMS : Reading.HEADERS;
         // The stream is opened last, because nothing would close it after a failure.
-        return ServerSideEncryption.ofRead(call, version)
+        return ServerSideEncryption.ofRead(call, version, head ? ofHead : Reading.DATA)
                 .thenCompose(key -> head
                         ? CompletableFuture.completedFuture(ByteSource.EMPTY)
                         : call.objects().read(call.key(), version, key, from, length))
                 .thenApply(body -> new Response(response.status(), response.headers(), body, length));
+    }
+
+    private static boolean wantsChecksums(RequestContext call) {
+        return "ENABLED".equalsIgnoreCase(call.headers().get("x-amz-checksum-mode"));
     }
 }

@@ -33,7 +33,7 @@ public final class GetObjectAttributes implements S3Operation {
         if (wanted.isEmpty() || !KNOWN.containsAll(wanted)) {
             throw S3Exception.ofArgument(HEADER, "The header " + HEADER + " must name known attributes.");
         }
-        return ServerSideEncryption.ofRead(call, version)
+        return ServerSideEncryption.ofRead(call, version, ServerSideEncryption.Reading.CHECKSUMS)
                 .thenCompose(key -> call.objects().parts(call.key(), version))
                 .thenApply(parts -> {
                     XmlWriter xml = XmlWriter.s3("GetObjectAttributesResponse");

@@ -11,6 +11,7 @@ import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
+import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.tagging.TagSet;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
@@ -68,7 +69,10 @@ public final class PostObject implements S3Operation {
         PutObject.checkKey(call.key());
         return PutObject.store(call)
                 .thenApply(version -> PutObject.describe(
-                        respond(call, version).with("etag", XmlResponses.quoted(version.etag())), call, version));
+                        ServerSideEncryption.writeContext(respond(call, version), version.attributes())
+                                .with("etag", XmlResponses.quoted(version.etag())),
+                        call,
+                        version));
     }
 
     private static Response respond(RequestContext call, ObjectVersion version) {

@@ -24,8 +24,11 @@ public final class PutObject implements S3Operation {
         call.requireLength();
 
         return store(call)
-                .thenApply(version ->
-                        describe(Response.of(200).with("etag", XmlResponses.quoted(version.etag())), call, version));
+                .thenApply(version -> describe(
+                        ServerSideEncryption.writeContext(Response.of(200), version.attributes())
+                                .with("etag", XmlResponses.quoted(version.etag())),
+                        call,
+                        version));
     }
 
     /** Stores the body of a request as the object that the request addresses. */

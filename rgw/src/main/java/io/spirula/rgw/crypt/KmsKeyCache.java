@@ -1,0 +1,158 @@
+package io.spirula.rgw.crypt;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
+import io.spirula.common.kms.Kms;
+import io.spirula.common.kms.KmsException;
+import io.spirula.common.store.LruMap;
+import io.spirula.common.stream.FutureFailures;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The intermediate keys of SSE-KMS, for all reactors of a gateway. The KMS generates such a key below a master key, and
+ * it then wraps the data keys of many objects, like a bucket key on AWS. Each object stores its ciphertext.
+ *
+ * <p>A key is served for one lifetime from the start of the call in which the KMS has confirmed it. Requests that miss
+ * the same key share one call. Futures may complete on another thread, and fail with a {@link KmsException}.
+ */
+public final class KmsKeyCache {
+    private static final Logger LOG = LoggerFactory.getLogger(KmsKeyCache.class);
+
+    /** The time for which new objects share an intermediate key. Reads of old objects so need few keys. */
+    static final Duration REUSE = Duration.ofDays(1);
+
+    /** The number of cached keys, of about 500 bytes each. */
+    static final int MAX_KEYS = 10_000;
+
+    /** The most calls in flight for the keys of one tenant or account, so that it cannot fill the client's queue. */
+    static final int MAX_CALLS_PER_OWNER = 256;
+
+    /**
+     * The time after the start of a failed call in which misses fail at once, while one call at a time probes the KMS.
+     * A request that waits for a hung KMS would keep the other uploads of its user waiting.
+     */
+    private static final Duration FAIL_FAST = Duration.ofSeconds(15);
+
+    /** An intermediate key, with the ciphertext from which the KMS recovers it. */
+    public record IntermediateKey(DataKey key, String ciphertext) {}
+
+    /** The address of a cached key. An empty ciphertext stands for the key of new objects. */
+    private record Slot(KmsKeyName master, String ciphertext) {}
+
+    private record Entry(IntermediateKey key, long createdNanos, long confirmedNanos) {}
+
+    private final Kms kms;
+    private final Duration lifetime;
+    private final Map<Slot, Entry> entries = new LruMap<>(MAX_KEYS);
+    private final Map<Slot, CompletableFuture<IntermediateKey>> calls = new HashMap<>();
+
+    /** The failure of the last call if the KMS was unavailable. */
+    private @Nullable KmsException outage;
+
+    private long lastCallNanos;
+
+    public KmsKeyCache(Kms kms, Duration lifetime) {
+        this.kms = kms;
+        this.lifetime = lifetime;
+    }
+
+    /** Returns the intermediate key for a new object. */
+    public CompletableFuture<IntermediateKey> current(KmsKeyName master, Clock clock) {
+        return find(new Slot(master, ""), clock.nanoTime());
+    }
+
+    /** Returns the intermediate key of a stored object. */
+    public CompletableFuture<IntermediateKey> stored(KmsKeyName master, String ciphertext, Clock clock) {
+        return find(new Slot(master, ciphertext), clock.nanoTime());
+    }
+
+    private CompletableFuture<IntermediateKey> find(Slot slot, long nowNanos) {
+        Entry cached;
+        KmsException recentOutage;
+        CompletableFuture<IntermediateKey> result;
+        synchronized (this) {
+            cached = entries.get(slot);
+            if (cached != null && Math.max(0, nowNanos - cached.confirmedNanos) < lifetime.toNanos()) {
+                return completedFuture(cached.key);
+            }
+            if (outage != null && !calls.isEmpty()) {
+                return CompletableFuture.failedFuture(outage);
+            }
+            CompletableFuture<IntermediateKey> inFlight = calls.get(slot);
+            if (inFlight != null) {
+                return inFlight;
+            }
+            if (callsOf(slot.master.owner()) >= MAX_CALLS_PER_OWNER) {
+                return CompletableFuture.failedFuture(
+                        new KmsException(KmsException.Reason.UNAVAILABLE, "too many calls to the KMS are in flight"));
+            }
+            result = new CompletableFuture<>();
+            calls.put(slot, result);
+            recentOutage = nowNanos - lastCallNanos < FAIL_FAST.toNanos() ? outage : null;
+            lastCallNanos = nowNanos;
+        }
+        CompletableFuture<Entry> call = FutureFailures.attempt(() ->
+                slot.ciphertext.isEmpty() ? renew(slot.master, cached, nowNanos) : decrypt(slot, nowNanos, nowNanos));
+        Futures.forward(
+                call.whenComplete((entry, error) -> finish(slot, entry, error)).thenApply(Entry::key), result);
+        return recentOutage == null || result.isDone() ? result : CompletableFuture.failedFuture(recentOutage);
+    }
+
+    private long callsOf(String owner) {
+        return calls.keySet().stream()
+                .filter(slot -> slot.master.owner().equals(owner))
+                .count();
+    }
+
+    /**
+     * Asks for a new key, which shows that the KMS still permits this, and which version of the master key is current.
+     * Keeps the old key if the KMS can still decrypt it: a master key that was created again has the same version.
+     */
+    private CompletableFuture<Entry> renew(KmsKeyName master, @Nullable Entry old, long nowNanos) {
+        return kms.generateKey(master.name()).thenCompose(generated -> {
+            var fresh = new Entry(
+                    new IntermediateKey(new DataKey(generated.plaintext()), generated.ciphertext()),
+                    nowNanos,
+                    nowNanos);
+            if (old == null
+                    || nowNanos - old.createdNanos >= REUSE.toNanos()
+                    || !old.key.ciphertext.startsWith(generated.version())) {
+                return completedFuture(fresh);
+            }
+            return decrypt(new Slot(master, old.key.ciphertext), old.createdNanos, nowNanos)
+                    .exceptionallyCompose(FutureFailures.on(KmsException.class, () -> completedFuture(fresh)));
+        });
+    }
+
+    private CompletableFuture<Entry> decrypt(Slot slot, long createdNanos, long nowNanos) {
+        return kms.decrypt(slot.master.name(), slot.ciphertext)
+                .thenApply(key ->
+                        new Entry(new IntermediateKey(new DataKey(key), slot.ciphertext), createdNanos, nowNanos));
+    }
+
+    private synchronized void finish(Slot slot, @Nullable Entry entry, @Nullable Throwable error) {
+        calls.keySet().remove(slot);
+        if (entry != null) {
+            entries.put(slot, entry);
+        }
+        if (error != null
+                && Futures.cause(error) instanceof KmsException failure
+                && failure.reason() == KmsException.Reason.UNAVAILABLE) {
+            if (outage == null) {
+                LOG.warn("requests with SSE-KMS fail: {}", failure.getMessage());
+            }
+            outage = failure;
+        } else if (outage != null) {
+            LOG.info("the KMS answers again");
+            outage = null;
+        }
+    }
+}

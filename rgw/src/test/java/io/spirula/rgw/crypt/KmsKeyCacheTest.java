@@ -1,0 +1,86 @@
+package io.spirula.rgw.crypt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.kms.KmsException;
+import io.spirula.rgw.store.VirtualReactor;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class KmsKeyCacheTest {
+    private static final Duration LIFETIME = Duration.ofMinutes(1);
+
+    private final VirtualReactor reactor = new VirtualReactor();
+    private final FakeKms kms = new FakeKms();
+    private final KmsKeyCache cache = new KmsKeyCache(kms, LIFETIME);
+
+    private CompletableFuture<String> current(String name) {
+        return cache.current(new KmsKeyName(name), reactor.clock()).thenApply(KmsKeyCache.IntermediateKey::ciphertext);
+    }
+
+    private String after(Duration time) {
+        reactor.advance(time);
+        return current("k").join();
+    }
+
+    @Test
+    void concurrentMissesShareACallFromWhoseStartTheLifetimeCounts() {
+        kms.gate = new CompletableFuture<>();
+        var waiting = List.of(current("k"), current("k"));
+        reactor.advance(LIFETIME.minusSeconds(1));
+        kms.gate.complete(null);
+        kms.fail(KmsException.Reason.DENIED);
+        assertThat(waiting)
+                .extracting(CompletableFuture::resultNow)
+                .containsOnly(current("k").join());
+        assertThat(kms.calls).isEqualTo(1);
+        reactor.advance(Duration.ofSeconds(1));
+        assertThat(current("k")).isCompletedExceptionally();
+    }
+
+    @Test
+    void newObjectsShareAKeyUntilItIsOldOrItsMasterKeyChanges() {
+        String first = after(Duration.ZERO);
+        assertThat(after(KmsKeyCache.REUSE.minus(LIFETIME))).isEqualTo(first);
+        String second = after(LIFETIME);
+        kms.version++;
+        String rotated = after(LIFETIME);
+        kms.keys.clear(); // The master key is deleted and created again.
+        assertThat(List.of(first, second, rotated, after(LIFETIME))).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void duringAnOutageMissesFailAtOnceAndOneCallProbes() {
+        String cached = after(Duration.ZERO);
+        kms.fail(KmsException.Reason.UNAVAILABLE);
+        assertThat(current("a")).isCompletedExceptionally();
+        kms.gate = new CompletableFuture<>();
+        assertThat(List.of(current("a"), current("a"), current("b")))
+                .allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(current("k")).isCompletedWithValue(cached);
+        assertThat(kms.calls).isEqualTo(3);
+        kms.gate.complete(null);
+        assertThat(current("b")).isCompleted();
+    }
+
+    @Test
+    void theCallsOfOneOwnerAreBounded() {
+        kms.gate = new CompletableFuture<>();
+        for (int i = 0; i < KmsKeyCache.MAX_CALLS_PER_OWNER; i++) {
+            assertThat(current("acme." + i)).isNotDone();
+        }
+        assertThat(current("acme.more")).isCompletedExceptionally();
+        assertThat(current("other.key")).isNotDone();
+    }
+
+    @Test
+    void theLeastRecentlyUsedKeyIsEvicted() {
+        String first = after(Duration.ZERO);
+        for (int i = 0; i < KmsKeyCache.MAX_KEYS; i++) {
+            current("k" + i).join();
+        }
+        assertThat(after(Duration.ZERO)).isNotEqualTo(first);
+    }
+}
