@@ -41,6 +41,7 @@ import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
+import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.store.GatewayStore;
@@ -240,7 +241,8 @@ public final class RgwMain {
 
     private void serveDirectory(Path directory, List<FrontendEndpoint> endpoints, User.@Nullable AccessKey given)
             throws InterruptedException {
-        new WrappingKeyLabel(directory).require(WrappingKey.of(config));
+        EncryptionSettings encryption = EncryptionSettings.of(config);
+        new WrappingKeyLabel(directory).require(encryption.wrappingKey());
         NettyReactor main = newReactor();
         try (FileStore store = FileStore.open(directory, main, true)) {
             List<GatewayReactor> all = new ArrayList<>(List.of(new GatewayReactor(main, store)));
@@ -248,7 +250,7 @@ public final class RgwMain {
                 NettyReactor reactor = newReactor();
                 all.add(new GatewayReactor(reactor, store.on(reactor)));
             }
-            Runnable endAdministration = administration.start(directory, () -> {
+            Runnable endAdministration = administration.start(directory, encryption, () -> {
                 NettyReactor reactor = NettyReactor.start("radosgw-admin"); // Its failures must not end the gateway.
                 return new GatewayReactor(reactor, store.on(reactor));
             });

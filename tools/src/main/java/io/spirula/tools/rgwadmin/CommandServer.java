@@ -5,6 +5,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
+import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.GatewayReactor;
 import io.spirula.rgw.daemon.StandaloneAdministration;
 import io.spirula.rgw.sync.MultisiteAgent;
@@ -38,24 +39,26 @@ public final class CommandServer {
     private static final int STOP_SECONDS = 10;
 
     private final ServerSocketChannel server;
+    private final EncryptionSettings encryption;
     private final Supplier<GatewayReactor> stores;
     private final Semaphore free = new Semaphore(COMMANDS_MAX);
 
     /** The reactors that no command uses. Each command has its own, which waits while its caller reads no output. */
     private final Queue<GatewayReactor> idle = new ConcurrentLinkedQueue<>();
 
-    private CommandServer(ServerSocketChannel server, Supplier<GatewayReactor> stores) {
+    private CommandServer(ServerSocketChannel server, EncryptionSettings encryption, Supplier<GatewayReactor> stores) {
         this.server = server;
+        this.encryption = encryption;
         this.stores = stores;
     }
 
     /** Implements {@link StandaloneAdministration}. A gateway whose disk takes no socket serves without one. */
-    public static Runnable start(Path directory, Supplier<GatewayReactor> stores) {
+    public static Runnable start(Path directory, EncryptionSettings encryption, Supplier<GatewayReactor> stores) {
         UnixDomainSocketAddress address = CommandSocket.addressIn(directory);
         try {
             Files.deleteIfExists(address.getPath()); // This process holds the store's lock.
             CommandServer commands = new CommandServer(
-                    ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address), stores);
+                    ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address), encryption, stores);
             Files.setPosixFilePermissions(address.getPath(), PosixFilePermissions.fromString("rw-------"));
             commands.dropEarlyConnections();
             Thread.ofPlatform().name("radosgw-admin").daemon().start(commands::accept);
@@ -136,7 +139,7 @@ public final class CommandServer {
         }
         GatewayReactor own = Optional.ofNullable(idle.poll()).orElseGet(stores);
         try {
-            RadosgwAdmin.runOn(own.store(), own.reactor(), config, command);
+            RadosgwAdmin.runOn(own.store(), own.reactor(), config, encryption, command);
         } finally {
             idle.add(own);
         }

@@ -318,13 +318,22 @@ public final class RadosgwAdmin {
 
     /** Runs a command on an open store, whose futures complete on {@code reactor}. */
     static void runOn(GatewayStore store, NettyReactor reactor, Config config, Consumer<MultisiteAgent> command) {
+        runOn(store, reactor, config, EncryptionSettings.of(config), command);
+    }
+
+    static void runOn(
+            GatewayStore store,
+            NettyReactor reactor,
+            Config config,
+            EncryptionSettings encryption,
+            Consumer<MultisiteAgent> command) {
         try (HttpZoneTransport otherZones = new HttpZoneTransport(reactor, config.get(RGW_VERIFY_SSL))) {
             MultisiteAgent site = AdminInvocation.await(GatewayStorageLayer.open(
                             store,
                             reactor.clock(),
                             new SecureRandom(),
                             config.get(RGW_GC_OBJ_MIN_WAIT),
-                            EncryptionSettings.of(config),
+                            encryption,
                             reactor)
                     .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, SyncLimits.DEFAULT)));
             // An import writes small objects as fast as a gateway does.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.Errno;
+import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.daemon.GatewayReactor;
 import io.spirula.rgw.daemon.GatewayServer;
 import io.spirula.rgw.daemon.GatewaySettings;
@@ -46,7 +47,8 @@ class CommandServerTest {
                 FileStore store = FileStore.open(directory, main, false);
                 GatewayServer gateway =
                         GatewayServer.open(main, store, GatewaySettings.LOCAL).join()) {
-            Runnable stop = CommandServer.start(directory, () -> new GatewayReactor(other, store.on(other)));
+            Runnable stop = CommandServer.start(
+                    directory, EncryptionSettings.DEFAULT, () -> new GatewayReactor(other, store.on(other)));
             Supplier<User> cached = () -> Objects.requireNonNull(CompletableFuture.allOf()
                     .thenComposeAsync(_ -> gateway.objects().users().find("anna"), main)
                     .join());
