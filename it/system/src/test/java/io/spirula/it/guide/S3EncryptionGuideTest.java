@@ -48,6 +48,8 @@ class S3EncryptionGuideTest {
             }
             """;
     private static final String START_VAULT = """
+            openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key -out tls.crt \\
+              -subj /CN=vault -addext subjectAltName=IP:127.0.0.1
             cat > vault.hcl << END
             listener "tcp" {
               address = "127.0.0.1:$((P + 2))"
@@ -93,13 +95,11 @@ class S3EncryptionGuideTest {
 
     @BeforeEach
     void setUpVault() throws IOException {
-        Prerequisites.installed("curl", "curl");
+        Prerequisites.installed("curl openssl", "curl", "openssl");
         Files.createSymbolicLink(
                 Files.createDirectory(temp.resolve("bin")).resolve("vault"), InstalledPrograms.fromConda("vault"));
-        var certificate = ServerCertificate.selfSigned("vault", List.of("127.0.0.1"), Instant.now(), BigInteger.ONE);
-        Files.writeString(temp.resolve("tls.crt"), certificate.chain());
-        Files.writeString(temp.resolve("tls.key"), certificate.key());
-        Files.writeString(temp.resolve("small"), MARKER);
+        Files.writeString(temp.resolve("environment"), "P=" + ports + "\n" + ENVIRONMENT.replace("/tmp/", temp + "/"));
+Files.writeString(temp.resolve("small"), MARKER);
         Files.writeString(temp.resolve("large"), MARKER.repeat(10_000));
         run(START_VAULT);
         await("cat vault.log", "Root Token");
@@ -114,7 +114,7 @@ class S3EncryptionGuideTest {
     }
 
     private String run(String commands) {
-        return guide.run("P=" + ports + "\n" + ENVIRONMENT + commands).ok().out();
+        return guide.run(". /tmp/environment\n" + commands).ok().out();
     }
 
     private void await(String commands, String text) {
