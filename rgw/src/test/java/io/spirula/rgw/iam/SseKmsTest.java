@@ -302,4 +302,13 @@ class SseKmsTest {
                 .as("logs")
                 .containsEntry(ObjectAttributeNames.ENCRYPTION, algorithm);
     }
+
+    @Test
+    void nothingThatTheOldReleaseCannotReadIsStoredBeforeTheUpgradeIsFinalized() {
+        s3.slow.excludesOldRelease = false;
+        assertThat(List.of(
+                        put("alice", "/bucket/a", "common"), s3.sendAs("alice", "PUT", "/bucket?encryption", rule(""))))
+                .extracting(Answer::status)
+                .containsOnly(501);
+    }
 }

@@ -251,7 +251,7 @@ public final class GlobalConf {
             .services("mon", "rgw")
             .flags("no_mon_update", "startup")
             .effect(LOCAL)
-            .about("keys that protect stored secrets: file:PATH, credential:NAME, vault:KEY or none");
+            .about("keys for stored secrets: file:PATH, credential:NAME, vault:KEY or none");
 
     private GlobalConf() {}
 }

@@ -3,7 +3,6 @@ package io.spirula.it.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
@@ -17,11 +16,9 @@ import io.spirula.it.tier.InstalledPrograms;
 import io.spirula.it.tier.SystemTest;
 import io.spirula.testing.rados.FreePorts;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -99,7 +96,7 @@ class S3EncryptionGuideTest {
         Files.createSymbolicLink(
                 Files.createDirectory(temp.resolve("bin")).resolve("vault"), InstalledPrograms.fromConda("vault"));
         Files.writeString(temp.resolve("environment"), "P=" + ports + "\n" + ENVIRONMENT.replace("/tmp/", temp + "/"));
-Files.writeString(temp.resolve("small"), MARKER);
+        Files.writeString(temp.resolve("small"), MARKER);
         Files.writeString(temp.resolve("large"), MARKER.repeat(10_000));
         run(START_VAULT);
         await("cat vault.log", "Root Token");

@@ -39,12 +39,13 @@ public record BucketEncryption(@Nullable String masterKey) {
     /** Answers PutBucketEncryption. A default of aws:kms may lack a key only if the gateway has a default key. */
     public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(DOCUMENT.root()).thenCompose(document -> {
-            if (!named(ServerSideEncryption.KMS, null).equals(parse(document))) {
+            XmlElement rule = document.path("Rule").path("ApplyServerSideEncryptionByDefault");
+            if (!ServerSideEncryption.KMS.equals(rule.value("SSEAlgorithm")) || rule.value("KMSMasterKeyID") != null) {
                 return DOCUMENT.store(call, document);
             }
             S3Error.MALFORMED_XML.throwIf(
                     call.gateway().encryption().defaultKey() == null, "The gateway has no default key for aws:kms.");
-            return DOCUMENT.store(call, document);
+            return KmsEncryption.requireFinalized(call.gateway()).thenCompose(x -> DOCUMENT.store(call, document));
         });
     }
 

@@ -86,6 +86,18 @@ record KmsEncryption(String id, @Nullable KmsKeyName master, boolean isShared, S
 
     /** Returns an encryption with a new data key. */
     CompletableFuture<ServerSideEncryption> encrypt(GatewayStorageLayer gateway) {
+        return hasFirstFormat() ? newKey(gateway) : requireFinalized(gateway).thenCompose(x -> newKey(gateway));
+    }
+
+    /** Fails with NotImplemented while a gateway of release 0.1 may have to read what this one stores. */
+    static CompletableFuture<Void> requireFinalized(GatewayStorageLayer gateway) {
+        return gateway.keyRing()
+                .exists()
+                .thenAccept(exists -> S3Error.NOT_IMPLEMENTED.throwUnless(
+                        exists, "This use of SSE-KMS needs 'radosgw-admin upgrade finalize' in all zones."));
+    }
+
+    private CompletableFuture<ServerSideEncryption> newKey(GatewayStorageLayer gateway) {
         if (master == null) {
             return completedFuture(
                     wrap(gateway.newDataKey(), gateway.encryption().keys().find(id), null));
