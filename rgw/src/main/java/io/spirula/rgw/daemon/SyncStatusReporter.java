@@ -6,6 +6,7 @@ import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.admin.BucketAdmin;
+import io.spirula.rgw.admin.EncryptionSummary;
 import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
@@ -20,8 +21,7 @@ import java.util.stream.Collectors;
 
 /**
  * Reports the status of the replication, the damaged bucket indexes, the overdue backlogs of packing and the failing
- * tasks to the manager, which shows them in its API and as health checks. A gateway without a realm reports nothing
- * until it finds a problem.
+ * tasks to the manager, which shows them in its API and as health checks. It also says what the gateway encrypts.
  *
  * @param metadata describes the gateway, with the names that Ceph's rgw_rados.cc uses
  */
@@ -37,27 +37,22 @@ record SyncStatusReporter(
 
     /** Reports until the reactor is closed. */
     void start() {
-        reactor.execute(() -> report(false));
+        reactor.execute(this::report);
     }
 
-    /** Sends one report. After the first problem it always does, so that the manager learns of the repair. */
-    private void report(boolean hasSeenProblem) {
+    private void report() {
         String damaged = indexes.damaged().stream().map(BucketAdmin::name).collect(Collectors.joining("\n"));
         String failing = String.join("\n", tasks.lastingFailures());
         String backlogs = packer.overdueBacklogs(GatewayPools.DATA).stream()
                 .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
                 .collect(Collectors.joining("\n"));
-        boolean reportsProblems = hasSeenProblem || !backlogs.isEmpty() || !damaged.isEmpty() || !failing.isEmpty();
-        reactor.schedule(INTERVAL, () -> report(reportsProblems));
-        Map<String, String> status = new TreeMap<>(
-                reportsProblems
-                        ? Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs)
-                        : Map.of());
+        reactor.schedule(INTERVAL, this::report);
+        Map<String, String> status =
+                new TreeMap<>(Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs));
+        status.put("encryption", String.join("\n", EncryptionSummary.of(site.gateway())));
         RealmMembership membership = site.membership();
         if (!membership.isInRealm()) {
-            if (reportsProblems) {
-                ClusterAccess.reportService(rados, "rgw", new MgrOpen.Service(metadata, status));
-            }
+            ClusterAccess.reportService(rados, "rgw", new MgrOpen.Service(metadata, status));
             return;
         }
         Map<String, String> all = new TreeMap<>(metadata);

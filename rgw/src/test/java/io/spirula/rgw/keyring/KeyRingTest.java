@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.kms.WrappingKey;
+import io.spirula.rgw.admin.EncryptionSummary;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.BucketObjects;
@@ -105,6 +106,9 @@ class KeyRingTest {
                 .join();
 
         assertThat(everythingStored()).doesNotContain("of-marker", master);
+        assertThat(EncryptionSummary.of(upgraded).toString()).contains("protected by key file", "keyring rotate");
+        rotationOf(upgraded).rotate(ALL, true).join();
+        assertThat(EncryptionSummary.of(upgraded).toString()).doesNotContain("keyring rotate");
         upgraded.keyRing()
                 .store()
                 .known()

@@ -98,6 +98,7 @@ class AdminApiTest {
         "reader, PUT, /admin/user?uid=x&display-name=x, 403, AccessDenied",
         "reader, GET, /admin/bucket, 403, AccessDenied",
         "reader, GET, /admin/sync, 403, AccessDenied",
+        "reader, GET, /admin/encryption, 403, AccessDenied",
         "reader, GET, /admin/usage, 403, AccessDenied",
         "alice, GET, /admin/user?uid=alice, 403, AccessDenied",
         "'', GET, /admin/user?uid=alice, 403, AccessDenied",

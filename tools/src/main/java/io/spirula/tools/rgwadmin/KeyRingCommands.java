@@ -1,14 +1,13 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.format.Formatter;
+import io.spirula.rgw.admin.KeyRingDocument;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.KeySet;
-import io.spirula.rgw.keyring.RingKey;
 import io.spirula.rgw.rotation.KeyRotation;
 import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.store.StoreException;
-import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -83,24 +82,10 @@ final class KeyRingCommands {
         List<KeyZone> zones = session.site().keyZones();
         session.showObject("keyring", out -> {
             out.put("wrapping_key", orNone(ring.store().wrappedBy()));
-            out.openArray("keys");
-            keys.keys().forEach(key -> out.object("key", () -> write(out, key, keys)));
-            out.close().openArray("other_zones");
+            KeyRingDocument.write(out, keys).openArray("other_zones");
             zones.stream().skip(1).forEach(zone -> out.object("zone", () -> write(session, out, zone, keys)));
             out.close();
         });
-    }
-
-    private static void write(Formatter out, RingKey key, KeySet keys) {
-        String state = key.state() != RingKey.State.RETIRED && keys.isReplaced(key)
-                ? "replaced"
-                : key.state().name();
-        out.put("purpose", key.purpose().label())
-                .put("version", key.version())
-                .put("id", key.id())
-                .put("state", state.toLowerCase(Locale.ROOT))
-                .put("since", key.since().truncatedTo(ChronoUnit.SECONDS).toString())
-                .put("was_stored_unwrapped", key.isExposed());
     }
 
     private static void write(AdminInvocation session, Formatter out, KeyZone zone, KeySet own) {

@@ -1,6 +1,7 @@
 import { h } from '../ui/view.js';
 import { card, heading } from '../ui/widgets.js';
 import { bucketsPage } from './buckets.js';
+import { encryptionPage } from './encryption.js';
 import { scopeOf } from './gateway.js';
 import { objectPage } from './object.js';
 import { objectsPage } from './objects.js';
@@ -20,6 +21,7 @@ const howToConnect = title => [heading(title), card('No gateway is connected', [
 
 export const pages = [
   bucketsPage, objectsPage, objectPage, settingsPage, ...rulesPages, usersPage, userPage, policiesPage, sitesPage,
+  encryptionPage,
 ].map(({ capability, load, view, ...page }) => ({
   ...page,
   group: page.icon && 'Object storage',

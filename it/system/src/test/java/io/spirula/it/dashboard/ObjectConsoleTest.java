@@ -340,6 +340,14 @@ class ObjectConsoleTest {
     }
 
     @Test
+    void theEncryptionPageSaysWhatIsNotProtected() {
+        user.open("/encryption");
+        List.of("are NOT protected", "rgw_crypt_encrypt_all", "Stored secrets").forEach(user::awaitText);
+        user.inspect("s3-encryption");
+        user.assertNoProblems();
+    }
+
+    @Test
     void theSitesPageShowsTheReplication() {
         user.open("/sites");
         user.awaitText("No replication to another site");

@@ -8,6 +8,8 @@ import io.spirula.common.types.Uuid;
 import io.spirula.rgw.admin.AccountAdmin;
 import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.EncryptionSummary;
+import io.spirula.rgw.admin.KeyRingDocument;
 import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.admin.UsageDocument;
@@ -47,15 +49,26 @@ public record AdminApi(UserAdmin users, String entry) {
             String capability, BiFunction<AdminApiRequest, List<String>, CompletableFuture<Response>> handler) {}
 
     private static final Map<String, AdminResource> RESOURCES = Map.of(
-            "user", new AdminResource("users", (call, path) -> new UserApi(call).run()),
-            "account", new AdminResource("accounts", (call, path) -> account(call)),
-            "bucket", new AdminResource("buckets", (call, path) -> new BucketApi(call).run()),
-            "ratelimit", new AdminResource("ratelimit", (call, path) -> new QuotaAndRateLimitApi(call).rateLimit()),
-            "usage", new AdminResource("usage", (call, path) -> usage(call)),
-            "metadata", new AdminResource("metadata", AdminApi::metadata),
-            "info", new AdminResource("info", (call, path) -> info(call)),
-            "config", new AdminResource("zone", (call, path) -> zone(call, false)),
-            "sync", new AdminResource("zone", (call, path) -> zone(call, true)));
+            "user",
+            new AdminResource("users", (call, path) -> new UserApi(call).run()),
+            "account",
+            new AdminResource("accounts", (call, path) -> account(call)),
+            "bucket",
+            new AdminResource("buckets", (call, path) -> new BucketApi(call).run()),
+            "ratelimit",
+            new AdminResource("ratelimit", (call, path) -> new QuotaAndRateLimitApi(call).rateLimit()),
+            "usage",
+            new AdminResource("usage", (call, path) -> usage(call)),
+            "metadata",
+            new AdminResource("metadata", AdminApi::metadata),
+            "info",
+            new AdminResource("info", (call, path) -> info(call)),
+            "encryption",
+            new AdminResource("zone", (call, path) -> encryption(call)),
+            "config",
+            new AdminResource("zone", (call, path) -> zone(call, false)),
+            "sync",
+            new AdminResource("zone", (call, path) -> zone(call, true)));
 
     /** The parameters that the ops log shows, by their names in radosgw-admin. Others may be secrets. */
     private static final List<String> LOGGED = List.of(
@@ -117,6 +130,15 @@ public record AdminApi(UserAdmin users, String entry) {
                 .put("cluster_id", cluster.map(Uuid::toString).orElse(""));
         return CompletableFuture.completedFuture(
                 call.respond(out.close().close().close().close()));
+    }
+
+    private static CompletableFuture<Response> encryption(AdminApiRequest call) {
+        requireGet(call);
+        return call.gateway().keyRing().store().read().thenApply(keys -> {
+            Formatter out = call.formatter().openObject("encryption").openArray("summary");
+            EncryptionSummary.of(call.gateway()).forEach(line -> out.put("line", line));
+            return call.respond(KeyRingDocument.write(out.close(), keys).close());
+        });
     }
 
     private static CompletableFuture<Response> zone(AdminApiRequest call, boolean wantsStatus) {
