@@ -19,8 +19,8 @@ public final class EncryptionSummary {
         List<String> lines = new ArrayList<>();
         lines.add(
                 wrappedBy.isEmpty()
-                        ? "S3 secret keys and objects with SSE-S3 are NOT protected: their keys are on the same disks and in"
-                                + " backups. The option wrapping_key changes that."
+                        ? "S3 secret keys and objects with SSE-S3 are NOT protected: their keys are on the same disks"
+                                + " and in backups. The option wrapping_key changes that."
                         : "S3 secret keys" + (hasRing ? " and objects with SSE-S3" : "") + " are protected by "
                                 + wrappedBy + ". Without that key, they are lost.");
         if (!hasRing) {

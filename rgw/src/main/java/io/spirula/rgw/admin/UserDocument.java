@@ -1,12 +1,12 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.AccountRegistry;
+import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.ratelimit.RateLimit;
 import java.util.Comparator;
 import java.util.Map;

@@ -6,7 +6,7 @@ public final class UserSettingNames {
     public static final String ADMIN = "admin";
     /** "true" for a user that other gateways and services use. May do everything with all buckets. */
     public static final String SYSTEM = "system";
-    /** The kinds of operations that the user may use: see {@link OperationMask}. */
+    /** The kinds of operations that the user may use: see {@code OperationMask}. */
     public static final String OPERATIONS = "op-mask";
     /**
      * The prefix of the setting that defines a subuser, whose name follows. The value is the subuser's highest

@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.policy.Permission;
 
 /**

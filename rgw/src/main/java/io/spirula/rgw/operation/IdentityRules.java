@@ -2,7 +2,6 @@ package io.spirula.rgw.operation;
 
 import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.auth.AuthType;
-import io.spirula.rgw.gateway.OperationMask;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
@@ -15,6 +14,7 @@ import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.DenialReason;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.IdentityWithPolicies;
+import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.policy.PolicyDocument;
 import java.util.List;

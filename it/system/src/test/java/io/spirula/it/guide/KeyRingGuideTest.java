@@ -21,10 +21,10 @@ class KeyRingGuideTest {
             export RGW_ACCESS_KEY=root RGW_SECRET_KEY=root-secret CEPH_CONF=/dev/null
             export SPIRULA_JAVA_OPTS="${SPIRULA_JAVA_OPTS:-} -XX:TieredStopAtLevel=1"
             cd /tmp/
-            radosgw() { exec radosgw "$@" --rgw-frontends endpoint=127.0.0.1:%1$d > log 2>&1; }
+            radosgw() { exec radosgw "$@" --rgw-frontends endpoint=127.0.0.1:PORT > log 2>&1; }
             s3() {
                 curl -fs --retry 120 --retry-delay 1 --retry-connrefused -u root:root-secret \\
-                    --aws-sigv4 aws:amz:default:s3 -H x-amz-content-sha256:UNSIGNED-PAYLOAD "http://127.0.0.1:%1$d/$@"
+                    --aws-sigv4 aws:amz:default:s3 -H x-amz-content-sha256:UNSIGNED-PAYLOAD "http://127.0.0.1:PORT/$@"
             }
             """;
 
@@ -42,7 +42,8 @@ class KeyRingGuideTest {
     }
 
     private String run(String commands) {
-        return page.run(ENVIRONMENT.formatted(port) + commands.replaceAll("/media/usb/|/srv/", "/tmp/"))
+        return page.run(ENVIRONMENT.replace("PORT", Integer.toString(port))
+                        + commands.replaceAll("/media/usb/|/srv/", "/tmp/"))
                 .ok()
                 .out();
     }
@@ -61,9 +62,8 @@ class KeyRingGuideTest {
         assertThat(run(section("Retire old keys"))).contains("no sse key to retire");
         assertThat(run("s3 files/a")).isEqualTo("contents");
 
-        assertThat(
-                        run(
-                                "cp -a s3 copy; cp -a copy before; (radosgw --standalone copy) || cat log; diff -r -x admin.sock before copy"))
+        assertThat(run("cp -a s3 copy; cp -a copy before; (radosgw --standalone copy) || cat log;"
+                        + " diff -r -x admin.sock before copy"))
                 .hasLineCount(1)
                 .contains("needs key file");
     }

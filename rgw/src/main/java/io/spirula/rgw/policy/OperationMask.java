@@ -1,4 +1,4 @@
-package io.spirula.rgw.gateway;
+package io.spirula.rgw.policy;
 
 import java.util.ArrayList;
 import java.util.List;
