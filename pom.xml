@@ -59,7 +59,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <zstd.version>1.5.7-28</zstd.version>
     <lz4.version>1.14.1</lz4.version>
-    <jackson.version>2.22.0</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
     <re2j.version>1.8</re2j.version>
@@ -69,7 +69,8 @@
     <bootstrap.version>5.3.8</bootstrap.version>
     <bootstrap-icons.version>1.13.1</bootstrap-icons.version>
     <marked.version>18.1.3</marked.version>
-    <preact.version>10.27.2</preact.version>
+    <!-- CVE-2026-22028 came with 10.26.5, and no release with its fix (10.27.3, 10.28.2) is a WebJar yet. -->
+    <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <axe.version>4.10.1</axe.version>
     <cyclonedx.version>12.2.0</cyclonedx.version>
