@@ -72,7 +72,7 @@ public record CapsCommandAuthorizer(CommandRecipient destination, MonCaps mon, M
         return switch (name.type()) {
             case MON -> true;
             case OSD, MDS -> mon.allows("log", "w");
-            case CLIENT -> (name.id() + ".").startsWith("rgw.") && mon.allows("log", "w");
+            case CLIENT -> mon.hasGatewayProfile() || (name.id() + ".").startsWith("rgw.") && mon.allows("log", "w");
             default -> false;
         };
     }

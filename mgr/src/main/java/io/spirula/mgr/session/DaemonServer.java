@@ -276,9 +276,11 @@ public final class DaemonServer implements Dispatcher {
         if (service == null || peer.name().type() != EntityType.CLIENT) {
             return;
         }
+        MonCaps caps = monCaps(connection, peer);
         if (m.serviceName().equals(ServiceDaemonRegistry.GATEWAYS)
-                && !monCaps(connection, peer).allows("osd", "w")) {
-            lines.log(peer.name(), LOG::warn, () -> peer.name() + " needs mon 'allow rw' to register as a gateway");
+                && !caps.hasGatewayProfile()
+                && !caps.allows("osd", "w")) {
+            lines.log(peer.name(), LOG::warn, () -> peer.name() + " needs mon 'profile rgw' to register as a gateway");
             denied(connection, m.type());
             return;
         }

@@ -70,6 +70,7 @@ class CrashReportsTest extends MonitorFixture<TestManager> {
         "osd.0, allow profile osd, true",
         "mds.a, allow profile mds, true",
         "client.rgw.a, allow rw, true",
+        "client.rgw.a, profile rgw, true",
         "client.rgw.a, allow r, false",
         "client.app, allow rw, false"
     })

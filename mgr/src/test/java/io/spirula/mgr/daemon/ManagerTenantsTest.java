@@ -42,9 +42,10 @@ class ManagerTenantsTest extends MonitorFixture<TestManager> {
         assertThat(run(mon.admin, many).result()).isEqualTo(-Errno.EINVAL);
     }
 
-    @Test
-    void aTenantNeitherBlocklistsAGatewayNorPosesAsOne() {
-        run(mon.admin, "{'prefix':'auth add','entity':'client.gateway','caps':['mon','allow rw']}");
+    @ParameterizedTest
+    @ValueSource(strings = {"allow rw", "profile rgw"})
+    void aTenantNeitherBlocklistsAGatewayNorPosesAsOne(String caps) {
+        run(mon.admin, "{'prefix':'auth add','entity':'client.gateway','caps':['mon','" + caps + "']}");
         Map.of("gateway", "192.0.2.1", "b", "192.0.2.2")
                 .forEach((id, host) -> mon.toManager(
                         new FakeConnection(EntityName.client(id), "", EntityAddrs.of(EntityAddr.msgr2(host, 0, 7))),

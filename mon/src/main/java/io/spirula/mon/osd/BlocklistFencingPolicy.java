@@ -114,16 +114,19 @@ final class BlocklistFencingPolicy {
     }
 
     /**
-     * Returns whether a key's caps look like an RGW's: it may create pools and write all of them, but is neither an
-     * administrator nor an rbd client.
+     * Returns whether a key's caps look like an RGW's: it has their profile, or it may create pools and write all of
+     * them, but is neither an administrator nor an rbd client.
      */
     private boolean isGatewayKey(EntityName key) {
         MonCaps mon = MonCaps.of(auth.caps(key, "mon"), key, null);
         String osd = auth.caps(key, "osd");
-        return mon.allows("osd", "w")
-                && !mon.managesKeys()
-                && !osd.contains("profile rbd")
-                && !OsdCaps.fromAnyAddress(osd).writableScopes(null, Map.of()).isEmpty();
+        return mon.hasGatewayProfile()
+                || mon.allows("osd", "w")
+                        && !mon.managesKeys()
+                        && !osd.contains("profile rbd")
+                        && !OsdCaps.fromAnyAddress(osd)
+                                .writableScopes(null, Map.of())
+                                .isEmpty();
     }
 
     private boolean sharesObjects(Sender sender, EntityName target, OsdMap map) {

@@ -5,6 +5,7 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import static io.spirula.common.control.CommandPreconditions.refuseIf;
 import static io.spirula.common.control.CommandPreconditions.requireSure;
 
+import io.spirula.common.auth.caps.GatewayProfile;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
@@ -56,6 +57,11 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
         PgPool pool = named.pool();
         String variable = call.string("var");
         String value = call.string("val");
+        refuseIf(
+                !pool.applications().containsKey(GatewayProfile.NAME)
+                        && call.sender().caps().setsOnlyGatewayPools(call.texts()),
+                Errno.EACCES,
+                "access denied: the pool does not have the application rgw");
         refuseIf(TIERS.contains(variable) && !pool.isTier(), Errno.EACCES, "(13) Permission denied");
         int epoch = osdmap.map().epoch() + 1;
         PgPool.Builder changed = PG_NUMS.contains(variable)

@@ -271,4 +271,51 @@ class CommandRightsTest extends CommandRightsFixture<TestMonitor> {
         mon.monitor.dispatch(mon.admin, new Command(1, TestMonitor.FSID, List.of(text(inject)), Bytes.EMPTY));
         assertThat(mon.admin.last(CommandReply.class).text()).contains("forward the log file");
     }
+
+    @Test
+    void aGatewayCreatesAndTagsOnlyItsStandardPools() {
+        for (String pool : List.of("default.rgw.control", "other")) {
+            int expected = pool.equals("other") ? DENIED : 0;
+            assertThat(atMonitor("profile rgw", onPool("create", pool).put("pg_num", 4096)))
+                    .isEqualTo(DENIED);
+            assertThat(atMonitor(
+                            "profile rgw",
+                            onPool("create", pool).put("pg_num", 8).put("bulk", true)))
+                    .isEqualTo(DENIED);
+            assertThat(atMonitor("profile rgw", onPool("create", pool).put("pg_num", 8)))
+                    .isEqualTo(expected);
+            assertThat(atMonitor("allow *", onPool("create", pool).put("pg_num", 8)))
+                    .isZero();
+            Json enable = onPool("application enable", pool).put("app", "rgw");
+            assertThat(atMonitor("profile rgw", enable)).isEqualTo(expected);
+            assertThat(atMonitor("profile rgw", enable.put("yes_i_really_mean_it", true)))
+                    .isEqualTo(DENIED);
+            assertThat(atMonitor(
+                            "profile rgw",
+                            onPool("application set", pool)
+                                    .put("app", "rgw")
+                                    .put("key", "data_pool")
+                                    .put("value", "cold")))
+                    .isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void aGatewayProtectsOnlyPoolsOfItsApplicationAndBlocklistsNobody() {
+        atMonitor("allow *", onPool("create", "cold").put("pg_num", 1));
+        Json protect = onPool("set", "cold").put("var", "nodelete").put("val", "true");
+        assertThat(atMonitor("profile rgw", protect)).isEqualTo(DENIED);
+        assertThat(atMonitor("profile rgw, allow rw", protect)).isZero();
+        atMonitor("allow *", onPool("application enable", "cold").put("app", "rgw"));
+        assertThat(atMonitor("profile rgw", protect)).isZero();
+        assertThat(atMonitor(
+                        "profile rgw",
+                        onPool("set", "cold").put("var", "nodelete").put("val", "false")))
+                .isEqualTo(DENIED);
+        assertThat(atMonitor("profile rgw", blocklist("192.0.2.1:0/7"))).isEqualTo(DENIED);
+    }
+
+    private static Json onPool(String verb, String pool) {
+        return command("osd pool " + verb).put("pool", pool);
+    }
 }

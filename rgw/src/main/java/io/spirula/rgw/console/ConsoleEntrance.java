@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public record ConsoleEntrance(String secret, HttpHandler gateway) implements HttpHandler {
     static final String SECRET_HEADER = "x-console-secret";
-    private static final TrustedProxyHeaders FORWARDED = new TrustedProxyHeaders(true, "x-forwarded-for");
+    private static final TrustedProxyHeaders FORWARDED = TrustedProxyHeaders.of(true, "HTTP_X_FORWARDED_FOR");
 
     @Override
     public CompletableFuture<Response> handle(Request request) {

@@ -26,6 +26,7 @@ import static io.spirula.common.config.RgwConf.RGW_REACTORS;
 import static io.spirula.common.config.RgwConf.RGW_REMOTE_ADDR_PARAM;
 import static io.spirula.common.config.RgwConf.RGW_SYNC_MAX_BYTES_PER_SEC;
 import static io.spirula.common.config.RgwConf.RGW_SYNC_MAX_REQUESTS;
+import static io.spirula.common.config.RgwConf.RGW_TRUSTED_PROXIES;
 import static io.spirula.common.config.RgwConf.RGW_TRUST_FORWARDED_HTTPS;
 import static io.spirula.common.config.RgwConf.RGW_USAGE_LOG_TICK_INTERVAL;
 import static io.spirula.common.config.RgwConf.RGW_VERIFY_SSL;
@@ -140,8 +141,7 @@ public record GatewaySettings(
                         config.get(RGW_USAGE_LOG_TICK_INTERVAL),
                         config.get(RGW_ADMIN_ENTRY),
                         UserDefaults.of(config),
-                        TrustedProxyHeaders.of(
-                                config.get(RGW_TRUST_FORWARDED_HTTPS), config.get(RGW_REMOTE_ADDR_PARAM)),
+                        proxyHeaders(config),
                         GatewayApi.named(RgwMain.words(apis.replace(';', ','))),
                         RgwMain.words(config.get(RGW_CORS_DEFAULT_ORIGINS)),
                         opsLog,
@@ -163,6 +163,11 @@ public record GatewaySettings(
     static int reactors(Config config, int processors, long heapBytes) {
         int given = config.count(RGW_REACTORS);
         return given > 0 ? given : Math.clamp(heapBytes / HEAP_PER_REACTOR, 1, processors);
+    }
+
+    static TrustedProxyHeaders proxyHeaders(Config config) {
+        return TrustedProxyHeaders.of(config.get(RGW_TRUST_FORWARDED_HTTPS), config.get(RGW_REMOTE_ADDR_PARAM))
+                .onlyFrom(networks(RGW_TRUSTED_PROXIES, config.get(RGW_TRUSTED_PROXIES)));
     }
 
     private static long maxPutBytes(Config config) {

@@ -102,6 +102,8 @@ public final class RgwMain {
      */
     private static final long ENTRY_BYTES = 700;
 
+    private static final int LEAST_SECRET_CHARACTERS = 8;
+
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -410,12 +412,24 @@ public final class RgwMain {
                 urls.add(listen(gateway, endpoint));
             }
             String console = serveConsole(gateway, endpoints, urls);
+            warnOfWeakSettings(key);
             LOG.info("reactors: {}, connection limit: {}", all.size(), gateway.maxConnections());
             LOG.info("serving S3 on {}", String.join(" ", urls));
             started.accept(new Started(urls, console, key, generates));
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
             program.rethrow();
             await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);
+        }
+    }
+
+    private void warnOfWeakSettings(User.@Nullable AccessKey rootKey) {
+        if (GatewaySettings.proxyHeaders(config).trustsEveryPeer()) {
+            LOG.warn("every peer can forge the headers of a proxy: list the proxies' networks in rgw_trusted_proxies");
+        }
+        if (rootKey != null && rootKey.secretKey().length() < LEAST_SECRET_CHARACTERS) {
+            LOG.warn(
+                    "the secret key of the user admin can be guessed: give it at least {} characters",
+                    LEAST_SECRET_CHARACTERS);
         }
     }
 

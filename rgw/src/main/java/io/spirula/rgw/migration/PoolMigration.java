@@ -166,11 +166,7 @@ public final class PoolMigration {
 
     private void requireUsable(OsdMap map) {
         long id = map.poolId(plan.target());
-        PgPool pool = map.pool(id);
-        if (pool == null
-                || !pool.applications().isEmpty() && !pool.applications().containsKey("rgw")) {
-            throw new StoreException("the pool '" + plan.target() + "' does not belong to the application rgw");
-        }
+        PgPool pool = GatewayPools.requireAdoptable(map, plan.target());
         if (!plan.sources().isEmpty()
                 && map.poolToUpActing(id).stream()
                         .anyMatch(pg -> pg.up().size() < pool.size() || pg.up().contains(UpActing.NONE))) {

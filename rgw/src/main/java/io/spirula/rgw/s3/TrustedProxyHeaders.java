@@ -1,7 +1,9 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.http.message.Headers;
+import io.spirula.common.types.IpNetwork;
 import io.spirula.rgw.message.Request;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,14 +11,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The forwarding headers that the gateway trusts, because all requests come through a reverse proxy that sets them.
- * Only the last entry of a header is used: the proxy appended it, and the client may have forged the others.
+ * The forwarding headers that the gateway trusts, if a request comes from a reverse proxy that sets them. Only the last
+ * entry of a header is used: the proxy appended it, and the client may have forged the others.
  *
  * @param https whether Forwarded and X-Forwarded-Proto tell that the client used TLS (rgw_trust_forwarded_https)
  * @param addressHeader the header with the client's address; empty if there is none
+ * @param proxies the networks of the proxies (rgw_trusted_proxies); empty if every peer counts as one
  */
-public record TrustedProxyHeaders(boolean https, String addressHeader) {
-    public static final TrustedProxyHeaders NONE = new TrustedProxyHeaders(false, "");
+public record TrustedProxyHeaders(boolean https, String addressHeader, List<IpNetwork> proxies) {
+    public static final TrustedProxyHeaders NONE = new TrustedProxyHeaders(false, "", List.of());
 
     private static final Pattern ADDRESS = Pattern.compile("[0-9a-f:.]{2,45}");
     private static final Pattern PROTOCOL = Pattern.compile("(?:^|;) *proto=\"?(\\w+)");
@@ -24,12 +27,32 @@ public record TrustedProxyHeaders(boolean https, String addressHeader) {
     /** Reads Ceph's options. Its rgw_remote_addr_param names a header as CGI does, such as HTTP_X_FORWARDED_FOR. */
     public static TrustedProxyHeaders of(boolean https, String addressParameter) {
         String name = addressParameter.toLowerCase(Locale.ROOT).replace('_', '-');
-        return new TrustedProxyHeaders(https, name.startsWith("http-") ? name.substring("http-".length()) : "");
+        return new TrustedProxyHeaders(
+                https, name.startsWith("http-") ? name.substring("http-".length()) : "", List.of());
+    }
+
+    /** Returns a copy that ignores the headers of all peers outside of these networks, unless there are none. */
+    public TrustedProxyHeaders onlyFrom(List<IpNetwork> networks) {
+        return new TrustedProxyHeaders(https, addressHeader, networks);
+    }
+
+    /** Returns whether any peer can state its address or its transport. */
+    public boolean trustsEveryPeer() {
+        return readsHeaders() && proxies.isEmpty();
+    }
+
+    private boolean readsHeaders() {
+        return https || !addressHeader.isEmpty();
+    }
+
+    private boolean isProxy(String peer) {
+        InetAddress address = IpNetwork.literal(peer.split("%", 2)[0]);
+        return proxies.isEmpty() || address != null && proxies.stream().anyMatch(network -> network.contains(address));
     }
 
     /** Returns the request with the client's address and TLS state taken from the proxy's forwarding headers. */
     public Request original(Request request) {
-        if (equals(NONE)) {
+        if (!readsHeaders() || !isProxy(request.peer())) {
             return request;
         }
         Headers headers = request.headers();

@@ -1,10 +1,13 @@
 package io.spirula.rgw.s3;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.http.message.Headers;
 import io.spirula.common.stream.ByteSource;
+import io.spirula.common.types.IpNetwork;
 import io.spirula.rgw.message.Request;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,5 +39,13 @@ class TrustedProxyHeadersTest {
         assertThat(original.peer()).isEqualTo(peer);
         assertThat(TrustedProxyHeaders.of(false, "REMOTE_ADDR").original(request))
                 .isSameAs(request);
+        assertThat(trusting("192.0.2.0/31").original(request)).isEqualTo(original);
+        assertThat(trusting("192.0.2.2/31").original(request)).isSameAs(request);
+        assertThat(trusting("::/0").original(request)).isSameAs(request);
+    }
+
+    private static TrustedProxyHeaders trusting(String network) {
+        return TrustedProxyHeaders.of(true, "HTTP_X_FORWARDED_FOR")
+                .onlyFrom(List.of(requireNonNull(IpNetwork.parse(network))));
     }
 }

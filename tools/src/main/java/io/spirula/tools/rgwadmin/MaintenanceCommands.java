@@ -4,6 +4,7 @@ import io.spirula.common.config.ConfigValueParser;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.format.TimeFormats;
 import io.spirula.common.types.Errno;
+import io.spirula.librados.ClusterAccess;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.MetadataAdmin;
 import io.spirula.rgw.admin.UsageDocument;
@@ -20,6 +21,7 @@ import io.spirula.rgw.scrub.ObjectDataScrub;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.usage.UsageFilter;
 import java.time.Duration;
 import java.util.Map;
@@ -104,6 +106,10 @@ final class MaintenanceCommands {
         String name = session.has("storage-class") ? session.text("storage-class") : "STANDARD";
         if (!name.matches("\\w[\\w-]{0,63}")) {
             throw AdminCommandFailed.invalid("ERROR: --storage-class must have up to 64 letters, digits, '-' and '_'");
+        }
+        if (pool != null && session.gateway().store() instanceof RadosStore store) {
+            AdminInvocation.await(ClusterAccess.latestOsdMap(store.client())
+                    .thenCompose(map -> GatewayPools.adopt(store.client(), map, pool)));
         }
         QuotaAndRateLimitCommands.changeGlobal(session, StorageClassPlacement.SETTING + name, old -> pool);
         SortedMap<String, String> pools = new TreeMap<>(before.pools());

@@ -24,8 +24,13 @@ public record EntityAuth(CryptoKey key, SortedMap<String, String> caps) {
     public static final Map<String, String> MDS_CAPS =
             Map.of("mds", "allow", "mgr", "allow profile mds", "mon", "allow profile mds", "osd", "allow rwx");
 
+    /** The caps of a metadata server that runs apart from the monitors. They reach only the pools of file systems. */
+    public static final Map<String, String> SEPARATE_MDS_CAPS =
+            Map.of("mds", "allow", "mgr", "profile mds", "mon", "profile mds", "osd", "allow rwx tag cephfs *=*");
+
     /** The caps of an S3 gateway. */
-    public static final Map<String, String> RGW_CAPS = Map.of("mgr", "allow rw", "mon", "allow rw", "osd", "allow rwx");
+    public static final Map<String, String> RGW_CAPS =
+            Map.of("mgr", "profile rgw", "mon", "profile rgw", "osd", "profile rgw");
 
     public EntityAuth {
         caps = Collections.unmodifiableSortedMap(new TreeMap<>(caps));

@@ -21,7 +21,8 @@ public record IpNetwork(InetAddress base, int prefixBits) {
         return base == null ? null : new IpNetwork(base, Integer.parseInt(bits));
     }
 
-    private static @Nullable InetAddress literal(String text) {
+    /** Parses an IP address. Returns null for any other text. */
+    public static @Nullable InetAddress literal(String text) {
         boolean v6 = text.indexOf(':') >= 0 && text.indexOf('[') < 0 && text.indexOf(']') < 0;
         if (!v6 && !OCTETS.matcher(text).matches()) {
             return null;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The pools of the gateway. They have the names that Ceph's gateway gives them in its default zone. */
 public final class GatewayPools {
@@ -86,10 +87,25 @@ public final class GatewayPools {
 
     /** Gives an existing pool the application rgw if it has none, and the protection that the metadata pool has. */
     public static CompletableFuture<Void> adopt(AsyncRados rados, OsdMap map, String pool) {
+        requireAdoptable(map, pool);
         PgPool meta = map.pool(map.poolId(META));
         return create(rados, map, Map.entry(pool, DATA_PGS))
                 .thenCompose(
                         x -> protect(rados, meta != null && meta.has(PoolFlag.NODELETE) ? List.of(pool) : List.of()));
+    }
+
+    /**
+     * Returns a pool that has the application rgw, or none yet.
+     *
+     * @throws StoreException if the pool is missing or belongs only to other applications
+     */
+    public static PgPool requireAdoptable(OsdMap map, String name) {
+        PgPool pool = map.pool(map.poolId(name));
+        if (pool == null
+                || !pool.applications().isEmpty() && !pool.applications().containsKey("rgw")) {
+            throw new StoreException("the pool '" + name + "' does not belong to the application rgw");
+        }
+        return pool;
     }
 
     /** Returns the names of the pools that a gateway creates, with their first numbers of PGs. */
@@ -121,8 +137,12 @@ public final class GatewayPools {
                 .put("prefix", "osd pool application enable")
                 .put("pool", name)
                 .put("app", "rgw");
+        // OSDs check the application in the map that a request names, or in a newer one.
+        Supplier<CompletableFuture<Boolean>> tag = () -> run(rados, name, enable)
+                .thenCompose(x -> ClusterAccess.latestOsdMap(rados))
+                .thenApply(x -> true);
         if (known != null) {
-            return run(rados, name, enable);
+            return tag.get();
         }
         // Without the confirmation, Ceph since quincy refuses a name that starts with a dot, but answers with code 0.
         // The second command fails if the first one had no effect.
@@ -131,7 +151,7 @@ public final class GatewayPools {
         if (name.startsWith(".")) {
             create.put("yes_i_really_mean_it", true);
         }
-        return run(rados, name, create).thenCompose(created -> run(rados, name, enable));
+        return run(rados, name, create).thenCompose(created -> tag.get());
     }
 
     /** Sets the flag {@code nodelete} on the pools that the gateway uses. */

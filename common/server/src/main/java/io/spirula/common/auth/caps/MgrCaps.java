@@ -73,7 +73,7 @@ public final class MgrCaps {
 
     private static String profileError(MonMgrCapGrant profile) {
         return switch (profile.name()) {
-            case "read-only", "read-write", "crash", "osd", "mds" -> "";
+            case "read-only", "read-write", "crash", "osd", "mds", GatewayProfile.NAME -> "";
             case "rbd", "rbd-read-only" ->
                 profile.arguments().keySet().stream()
                         .filter(key -> !key.equals("pool") && !key.equals("namespace"))
@@ -92,6 +92,8 @@ public final class MgrCaps {
         return switch (grant.name()) {
             case "read-only" -> List.of(MonMgrCapGrant.everything("r"));
             case "read-write" -> List.of(MonMgrCapGrant.everything("rw"));
+            // A migration to another pool checks the free space first.
+            case GatewayProfile.NAME -> List.of(MonMgrCapGrant.command("osd df"));
             case "crash" -> List.of(MonMgrCapGrant.command("crash post"));
             case "rbd" -> List.of(MonMgrCapGrant.module("rbd_support", grant.arguments(), "rw"));
             case "rbd-read-only" -> List.of(MonMgrCapGrant.module("rbd_support", grant.arguments(), "r"));

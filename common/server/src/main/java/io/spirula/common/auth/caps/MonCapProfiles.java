@@ -54,6 +54,7 @@ final class MonCapProfiles {
                     "bootstrap-rbd-mirror" -> bootstrap(profile, grants);
             case "fs-client", "simple-rados-client", "simple-rados-client-with-blocklist", "cephfs-mirror" ->
                 client(profile, grants);
+            case GatewayProfile.NAME -> grants.addAll(GatewayProfile.grants());
             case "crash" -> grants.add(service("mon", "r"));
             case "role-definer" -> services(grants, "mon r", "auth rwx");
             default -> {
@@ -117,7 +118,11 @@ final class MonCapProfiles {
             case "bootstrap-mds" ->
                 grants.add(newKey("mds.", "allow profile mds", Map.of("caps_osd", rwx, "caps_mds", allow)));
             case "bootstrap-mgr" -> grants.add(newKey("mgr.", "allow profile mgr", Map.of()));
-            case "bootstrap-rgw" -> grants.add(newKey("client.rgw.", "allow rw", Map.of("caps_osd", rwx)));
+            case "bootstrap-rgw" -> {
+                ArgumentConstraint rgw = new ArgumentConstraint.Equal("profile rgw");
+                grants.add(newKey("client.rgw.", "profile rgw", Map.of("caps_osd", rgw, "caps_mgr", rgw)));
+                grants.add(newKey("client.rgw.", "allow rw", Map.of("caps_osd", rwx)));
+            }
             case "bootstrap-rbd" -> grants.add(newKey("client.", "profile rbd", Map.of("caps_osd", RBD_CAPS)));
             default -> grants.add(newKey("client.", "profile rbd-mirror", Map.of("caps_osd", RBD_CAPS)));
         }

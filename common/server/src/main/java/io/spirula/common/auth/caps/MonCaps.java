@@ -69,6 +69,21 @@ public final class MonCaps {
         return allows("auth", "rwx");
     }
 
+    /** Returns whether the client has {@code profile rgw}. */
+    public boolean hasGatewayProfile() {
+        return grants.contains(GatewayProfile.REPORT);
+    }
+
+    /**
+     * Returns whether only {@code profile rgw} permits an {@code osd pool set}, so that the pool must be a gateway's.
+     */
+    public boolean setsOnlyGatewayPools(Map<String, String> arguments) {
+        List<MonMgrCapGrant> others = grants.stream()
+                .filter(grant -> !grant.equals(GatewayProfile.PROTECT_POOL))
+                .toList();
+        return hasGatewayProfile() && !new MonCaps(text, others).allows("osd", "osd pool set", arguments, "rw");
+    }
+
     /**
      * Returns the grants that decide which file systems the client may access: all grants if none has an
      * {@code fsname}, otherwise only the global grants and the grants for {@code fs} or {@code mds}.

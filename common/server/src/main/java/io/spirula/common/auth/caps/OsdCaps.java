@@ -145,8 +145,8 @@ public final class OsdCaps {
      * @param pool the pool's name, or null if the pool does not exist
      */
     public List<NamespaceAndPrefix> snapshotScopes(@Nullable String pool) {
-        return scopesWithWriteAccess(
-                m -> m.isEverything() || !m.pool().isEmpty() && m.pool().equals(pool));
+        return scopesWithWriteAccess(m -> m.isEverything()
+                || m.tag() == null && !m.pool().isEmpty() && m.pool().equals(pool));
     }
 
     /**

@@ -102,6 +102,11 @@ record OsdGrant(
             case "" -> List.of(this);
             case "read-only" -> List.of(plain(match, AllowedOps.of(OsdPermissions.READ)));
             case "read-write" -> List.of(plain(match, AllowedOps.of(OsdPermissions.READ_WRITE)));
+            case GatewayProfile.NAME -> {
+                var tag = new OsdCapMatch.PoolTag(GatewayProfile.NAME, "*", "*");
+                yield List.of(plain(
+                        new OsdCapMatch(match.pool(), match.namespace(), tag, ""), AllowedOps.of(OsdPermissions.RWX)));
+            }
             case "rbd" ->
                 List.of(
                         plain(anywhere.withPrefix("rbd_info"), AllowedOps.of(OsdPermissions.READ)),
