@@ -4,8 +4,10 @@
 FROM eclipse-temurin:25
 # Tests use ip to cut a container off the network.
 RUN apt-get update && apt-get install -y --no-install-recommends iproute2 && rm -rf /var/lib/apt/lists/*
-RUN mkdir /var/run/ceph
+RUN groupadd --gid 64045 ceph && useradd --uid 64045 --gid ceph --home-dir /var/lib/ceph --no-create-home ceph \
+    && install -d -o ceph -g ceph /var/lib/ceph /var/run/ceph
 COPY . /opt/spirula
 ENV PATH=/opt/spirula/bin:$PATH SPIRULA_JAVA_HOME=/opt/java/openjdk
 VOLUME /var/lib/ceph
+USER 64045:64045
 ENTRYPOINT ["/opt/spirula/lib/container.sh"]

@@ -77,8 +77,8 @@ class Deployment(LocalCluster):
         each(lambda host: self.spirula("add-osd", host.name, *(host.disks() or ["/srv/osd"])), self.hosts)
 
     def create_gateway(self, host):
-        name, caps = f"client.rgw.{host.name}", ["mon", "allow rw", "osd", "allow rwx", "mgr", "allow rw"]
-        host.run("install", "-o", "ceph", "-m", "600", "/dev/null", keyring := f"/etc/ceph/ceph.{name}.keyring")
+        name, caps = f"client.rgw.{host.name}", ["mon", "profile rgw", "osd", "profile rgw", "mgr", "profile rgw"]
+        host.run("install", "-o", "ceph-rgw", "-m", "600", "/dev/null", keyring := f"/etc/ceph/ceph.{name}.keyring")
         host.append(keyring, self.command("auth get-or-create", entity=name, caps=caps))
         host.append("/etc/ceph/ceph.conf", f"[{name}]\nexporter http port = {GATEWAY_METRICS_PORT}\n")
         host.run("systemctl", "enable", "--now", f"ceph-radosgw@rgw.{host.name}")

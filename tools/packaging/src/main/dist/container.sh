@@ -5,12 +5,29 @@
 # A daemon reads /etc/ceph/ceph.conf and keeps its data in /var/lib/ceph.
 set -eu
 home=$(dirname "$(dirname "$(readlink -f "$0")")")
+
+# Fails unless this user can write to a directory, or create it. The image of release 0.1 ran as root.
+require_writable() {
+  path=$1
+  until [ -e "$path" ]; do path=$(dirname "$path"); done
+  [ -w "$path" ] || {
+    echo "spirula: cannot write to $path: run 'chown -R 64045:64045' on the volume, or the container with '--user 0'" >&2
+    exit 1
+  }
+}
+previous=
+for word; do
+  case "$previous $word" in '--standalone '* | *' --standalone='*) require_writable "${word#--standalone=}" ;; esac
+  previous=$word
+done
+
 case ${1:-} in
   mon | osd)
     kind=$1
     id=${2:?"$1 needs its name: $1 ID"}
     shift 2
     data=/var/lib/ceph/$kind/ceph-$id
+    require_writable "$data"
     mkdir -p "$data"
     mkdir -p /var/lib/ceph/crash 2> /dev/null || true # Only the data directory may be writable.
     new=yes
@@ -28,7 +45,10 @@ case ${1:-} in
     fi
     exec "$home/bin/ceph-$kind" -i "$id" -f "$@"
     ;;
-  '') exec "$home/bin/spirula" server /var/lib/ceph/server ;;
+  '')
+    require_writable /var/lib/ceph/server
+    exec "$home/bin/spirula" server /var/lib/ceph/server
+    ;;
   server | token | replace-disk | change-layout | recover) exec "$home/bin/spirula" "$@" ;;
   *)
     command=$1

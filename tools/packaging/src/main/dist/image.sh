@@ -67,14 +67,17 @@ if command -v dpkg-query > /dev/null; then
 else
   echo "${0##*/}: without dpkg, the image lacks the licenses of this system's files: do not distribute it" >&2
 fi
-printf 'root:x:0:0:root:/:/bin/sh\n' > "$root/etc/passwd"
+user=64045 # Debian reserves this id for Ceph.
+printf '%s\n' root:x:0:0:root:/:/bin/sh "ceph:x:$user:$user:ceph:/var/lib/ceph:/bin/sh" > "$root/etc/passwd"
+printf '%s\n' root:x:0: "ceph:x:$user:" > "$root/etc/group"
 printf 'hosts: files dns\n' > "$root/etc/nsswitch.conf"
 
-tar -C "$root" --owner=0 --group=0 -cf "$work/layer.tar" .
+tar -C "$root" --owner=0 --group=0 --exclude=./var/{lib,run}/ceph -cf "$work/layer.tar" .
+tar -C "$root" --owner="ceph:$user" --group="ceph:$user" -rf "$work/layer.tar" ./var/{lib,run}/ceph
 cat > "$work/config.json" << END
 {"architecture": "$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')", "os": "linux",
  "created": "$(date -u +%FT%TZ)",
- "config": {"Env": ["PATH=/opt/spirula/bin:/bin"], "Volumes": {"/var/lib/ceph": {}},
+ "config": {"Env": ["PATH=/opt/spirula/bin:/bin"], "Volumes": {"/var/lib/ceph": {}}, "User": "$user:$user",
             "Entrypoint": ["/opt/spirula/lib/container.sh"], "Labels": $labels},
  "rootfs": {"type": "layers", "diff_ids": ["sha256:$(sha256sum < "$work/layer.tar" | cut -d' ' -f1)"]}}
 END

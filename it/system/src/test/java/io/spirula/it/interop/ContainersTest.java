@@ -132,6 +132,15 @@ class ContainersTest {
         }
     }
 
+    @Test
+    @Tag(Tier.CI)
+    void theImageRunsWithoutRootAndExplainsADirectoryOfRoot() {
+        Shell.Result start =
+                new Shell(Map.of()).run("docker", "run", "--rm", Docker.IMAGE, "radosgw", "--standalone", "/opt/s3");
+        assertThat(start.code()).isEqualTo(1);
+        assertThat(start.err()).contains("cannot write to /opt: run 'chown -R 64045:64045'");
+    }
+
     /** Runs a query at one monitor from its own container. */
     private static ContainerCluster.Result inside(ContainerCluster cluster, String monitor, String... words) {
         List<String> command = new ArrayList<>(

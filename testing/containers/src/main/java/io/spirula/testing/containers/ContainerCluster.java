@@ -203,7 +203,7 @@ public final class ContainerCluster implements AutoCloseable {
         find(daemon).restart();
     }
 
-    /** Runs a program in a daemon's container, whether it is connected or not. */
+    /** Runs a program as root in a daemon's container, whether it is connected or not. */
     public Result exec(String daemon, String... command) {
         return find(daemon).exec(command);
     }

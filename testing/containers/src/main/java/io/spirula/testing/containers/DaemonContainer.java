@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.testcontainers.containers.Container;
+import org.testcontainers.containers.ExecConfig;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
@@ -13,8 +14,6 @@ import org.testcontainers.utility.DockerImageName;
 /** A daemon in a container. */
 final class DaemonContainer extends GenericContainer<DaemonContainer> {
     static final String KEYRING = "/etc/ceph/keyring";
-
-    private static final int OWNER_ONLY = 0600;
 
     final String name;
 
@@ -25,7 +24,7 @@ final class DaemonContainer extends GenericContainer<DaemonContainer> {
         withImagePullPolicy(i -> false)
                 .withCommand(words)
                 .withCopyToContainer(Transferable.of(conf), "/etc/ceph/ceph.conf")
-                .withCopyToContainer(Transferable.of(keyring, OWNER_ONLY), KEYRING)
+                .withCopyToContainer(Transferable.of(keyring), KEYRING) // Root owns it, and the daemon reads it.
                 .withCreateContainerCmdModifier(create -> {
                     create.getHostConfig().withNetworkMode(network.id()).withCapAdd(Capability.NET_ADMIN);
                     create.withIpv4Address(network.address(name)).withHostName(name.replace('.', '-'));
@@ -69,7 +68,9 @@ final class DaemonContainer extends GenericContainer<DaemonContainer> {
 
     ContainerCluster.Result exec(String... command) {
         try {
-            Container.ExecResult result = execInContainer(StandardCharsets.UTF_8, command);
+            Container.ExecResult result = execInContainer(
+                    StandardCharsets.UTF_8,
+                    ExecConfig.builder().user("0").command(command).build());
             return new ContainerCluster.Result(result.getExitCode(), result.getStdout(), result.getStderr());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
