@@ -84,14 +84,21 @@ class Cluster(LocalCluster):
 
 
 class MeasuredCluster(Cluster):
-    """A Spirula cluster for measurements. It uses cephx, and `ceph_args` replaces the caller's CEPH_ARGS."""
+    """A Spirula cluster for measurements. It uses cephx, and `ceph_args` replaces the caller's CEPH_ARGS.
+
+    Unless `start` gets another mode, connections have Ceph's default, crc, so that both sides do the same work.
+    """
 
     def __init__(self, directory, home=HOME, ceph_args=""):
         super().__init__(directory, home=home, environment={"CEPH_ARGS": ceph_args})
+        self.has_modes = "--ms-mode" in self.vstart("start", "--help")  # Older builds always use crc.
 
-    def start(self, osds=3, **options):
+    def start(self, osds=3, mode="crc", **options):
         if self.home == HOME:
             require_aot_caches()
+        expect(self.has_modes or mode == "crc", f"the vstart of {self.home} has no option --ms-mode")
+        if self.has_modes:
+            options["ms-mode"] = mode
         super().start(osds, auth="cephx", **options)
 
 

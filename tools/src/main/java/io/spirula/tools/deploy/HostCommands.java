@@ -1,5 +1,9 @@
 package io.spirula.tools.deploy;
 
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.host.setup.InitialOption;
 import io.spirula.host.setup.NewCluster;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -29,10 +33,11 @@ record HostCommands(Deployment deployment) {
         deployment.retry("the monitor answers", START, () -> {
             if (!deployment
                     .inventory()
-                    .containsKey(name)) { // Otherwise, the operator may have changed the option since.
+                    .containsKey(name)) { // Otherwise, the operator may have changed the options since.
                 // Only clients from before April 2021 need insecure reclaim, and allowing it raises a health warning.
                 String option = "auth_allow_insecure_global_id_reclaim";
                 deployment.cluster().run("config set", Map.of("who", "mon", "name", option, "value", "false"));
+                InitialOption.ALL.forEach(initial -> deployment.cluster().run("config set", initial.arguments()));
             }
         });
         deployment.register(name, address);
@@ -142,9 +147,7 @@ record HostCommands(Deployment deployment) {
     void addMds(String name) {
         Host host = deployment.host(name);
         String id = Deployment.mdsName(name);
-        List<String> caps =
-                List.of("mds", "allow", "mgr", "profile mds", "mon", "profile mds", "osd", "allow rwx tag cephfs *=*");
-        deployment.cluster().run("auth get-or-create", Map.of("entity", "mds." + id, "caps", caps));
+        deployment.cluster().getOrCreateKey(new EntityName(EntityType.MDS, id), EntityAuth.SEPARATE_MDS_CAPS);
         deployment.run(host, name, "start mds." + id, HostScript.START_MDS.with(id, keyring("mds." + id)));
         deployment.retry(
                 "mds." + id + " runs", START, () -> deployment.cluster().run("mds metadata", Map.of("who", id)));
@@ -203,10 +206,18 @@ record HostCommands(Deployment deployment) {
             deployment.run(host, name, "delete the monitor's store", HostScript.REMOVE_DAEMON.with("mon", name));
         }
         deployment.cluster().run("osd crush rm", Map.of("name", name));
+        if (host != null) {
+            deployment.run(host, name, "delete the administrator's key", HostScript.REMOVE_ADMIN_KEYRING.with());
+        }
         if (address != null) {
             deployment.forget(name);
         }
         deployment.refreshConfigurations();
+        deployment
+                .out()
+                .println("The disks of " + name + " still have their data: erase them. If it ever had a monitor,"
+                        + " it knew all keys: unless you trust its next owner, replace them with 'ceph auth rotate', first those of"
+                        + " client.admin and 'mon.'. See 'Removing a host' in docs/operate/operations.md.");
     }
 
     private @Nullable Host reachable(@Nullable String address) {

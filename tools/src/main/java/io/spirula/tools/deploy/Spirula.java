@@ -185,6 +185,9 @@ public final class Spirula {
         int code = Math.max(overview.doctor(hosts), overview.ports());
         overview.centralOptions();
         new GatewayUpgrade(deployment).remind();
+        new OlderDefaults(deployment.cluster())
+                .warnings()
+                .forEach(text -> deployment.out().println("warning: " + text));
         return code;
     }
 

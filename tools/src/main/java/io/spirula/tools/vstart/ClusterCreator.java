@@ -46,7 +46,7 @@ record ClusterCreator(ClusterDirectory clusterDir, ClusterSpec plan) {
         NewCluster cluster = NewCluster.generate(withOwnKeys, RANDOM, Instant.now());
         clusterDir.writeConf(plan, cluster.fsid().toString());
         if (plan.gatewayPort() > 0) {
-            clusterDir.writeGatewayConf(plan.gatewayPort(), secret(10), secret(20));
+            clusterDir.writeGatewayConf(plan, secret(10), secret(20));
         }
         clusterDir.writePrivately(clusterDir.keyring(), cluster.adminKeyring().print());
         clusterDir.writePrivately(clusterDir.daemonsKeyring(), cluster.keyring().print());

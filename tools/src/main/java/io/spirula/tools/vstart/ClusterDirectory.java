@@ -2,6 +2,7 @@ package io.spirula.tools.vstart;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.store.DirectoryTreeDeleter;
+import io.spirula.host.setup.InitialOption;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -112,7 +113,7 @@ record ClusterDirectory(Path root) {
     record GatewayKeys(String accessKey, String secretKey) {}
 
     /** Adds the section of the S3 gateway to the configuration file, which then holds a secret. */
-    void writeGatewayConf(int port, String accessKey, String secretKey) throws IOException {
+    void writeGatewayConf(ClusterSpec plan, String accessKey, String secretKey) throws IOException {
         writePrivately(
                 conf(),
                 Files.readString(conf())
@@ -125,7 +126,22 @@ record ClusterDirectory(Path root) {
             admin socket = %1$s/run/$name.asok
             log file = %1$s/log/$name.log
             pid file = %1$s/run/$name.pid
-            """.formatted(root, ClusterSpec.GATEWAY, port, ACCESS_KEY, accessKey, SECRET_KEY, secretKey));
+            """.formatted(
+                                        root,
+                                        ClusterSpec.GATEWAY,
+                                        plan.gatewayPort(),
+                                        ACCESS_KEY,
+                                        accessKey,
+                                        SECRET_KEY,
+                                        secretKey)
+                        + initialOptions(plan, ClusterSpec.GATEWAY));
+    }
+
+    private static String initialOptions(ClusterSpec plan, String section) {
+        return InitialOption.SECURE_MODE.stream()
+                .filter(option -> plan.isSecure() && option.section().equals(section))
+                .map(option -> option.name() + " = " + option.value() + "\n")
+                .collect(Collectors.joining());
     }
 
     GatewayKeys gatewayKeys() {
@@ -259,7 +275,7 @@ record ClusterDirectory(Path root) {
             mon osd reporter subtree level = osd
             mon allow pool delete = true
             mon allow pool size one = true
-            [mon]
+            %14$s[mon]
             %13$skeyring = %1$s/daemons.keyring
             admin socket = %1$s/run/$name.asok
             log file = %1$s/log/$name.log
@@ -285,7 +301,8 @@ record ClusterDirectory(Path root) {
                         plan.osds() > 2 ? "2" : "1",
                         shareOfDisk(plan.osds()),
                         keyringSections,
-                        diskWarning()));
+                        diskWarning(),
+                        initialOptions(plan, "global")));
     }
 
     /**

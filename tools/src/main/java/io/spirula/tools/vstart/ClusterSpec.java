@@ -7,12 +7,20 @@ import java.util.List;
  * The parameters of a new cluster.
  *
  * @param auth {@code cephx} or {@code none}
+ * @param isSecure whether daemons and clients encrypt their connections, which needs cephx
  * @param port the first monitor's port; the other monitors use the following ones
  * @param objectStore {@code rocks} or {@code memory}
  * @param gatewayPort the port of the S3 gateway; 0 for a cluster without one
  */
 record ClusterSpec(
-        int monitors, int osds, int metadataServers, String auth, int port, String objectStore, int gatewayPort) {
+        int monitors,
+        int osds,
+        int metadataServers,
+        String auth,
+        boolean isSecure,
+        int port,
+        String objectStore,
+        int gatewayPort) {
     /** The name of the S3 gateway's daemon. */
     static final String GATEWAY = "client.rgw";
 

@@ -37,6 +37,13 @@ final class NewClusterOptions {
     String auth;
 
     @Option(
+            names = "--ms-mode",
+            paramLabel = "secure|crc",
+            description = "The mode of connections (default: secure, with cephx). 'crc' does not encrypt.")
+    @Nullable
+    String mode;
+
+    @Option(
             names = "--objectstore",
             paramLabel = "rocks|memory",
             description = "The OSDs' store (default: rocks). With 'memory', an OSD loses its data when it stops.")
@@ -44,7 +51,7 @@ final class NewClusterOptions {
     String objectStore;
 
     boolean isEmpty() {
-        return Stream.of(mons, osds, mds, port, rgw, auth, objectStore).allMatch(Objects::isNull);
+        return Stream.of(mons, osds, mds, port, rgw, auth, mode, objectStore).allMatch(Objects::isNull);
     }
 
     /**
@@ -60,6 +67,8 @@ final class NewClusterOptions {
                 osds == null ? 3 : inRange(osds, "--osds", 0, 1000),
                 mds == null ? 0 : inRange(mds, "--mds", 0, MOST_DAEMONS),
                 oneOf(auth, "--auth", List.of("cephx", "none")),
+                oneOf(mode, "--ms-mode", "none".equals(auth) ? List.of("crc") : List.of("secure", "crc"))
+                        .equals("secure"),
                 port == null ? freePorts.applyAsInt(monitors) : inRange(port, "--port", 1, LAST_PORT - monitors),
                 oneOf(objectStore, "--objectstore", List.of("rocks", "memory")),
                 rgw == null ? 0 : inRange(rgw, "--rgw", 1, LAST_PORT));

@@ -28,6 +28,9 @@ for file in /run/ceph/*.failures; do
   unit=$(basename "$file" .failures)
   if grep -qsxE '[5-9]|[0-9]{2,}' "$file" && systemctl is-active --quiet "$unit"; then echo "delayed $unit"; fi
 done
+for file in /etc/systemd/system/ceph-radosgw@*.service.d/00-shared-user.conf; do
+  if [ -e "$file" ]; then echo "shared-user $(basename "${file%/*}" .service.d)"; fi
+done
 # 0CE4 is port 3300, and 0A is the state LISTEN.
 if grep -qsE '^ *[0-9]+: [0-9A-F]+:0CE4 [0-9A-F:]+ 0A ' /proc/net/tcp /proc/net/tcp6 &&
   ! pgrep -f 'ceph-mo[n]' > /dev/null; then

@@ -17,7 +17,8 @@ class HostCommandsTest {
         new HostCommands(fake.deployment).remove("h3");
         assertThat(fake.changes).doesNotContain("mon rm");
         assertThat(fake.deployment.inventory()).containsOnlyKeys("h1", "h2");
-        assertThat(fake.printed.toString(StandardCharsets.UTF_8)).contains("h3: delete the monitor's store");
+        assertThat(fake.printed.toString(StandardCharsets.UTF_8))
+                .contains("h3: delete the monitor's store", "h3: delete the administrator's key", "ceph auth rotate");
     }
 
     @ParameterizedTest

@@ -48,7 +48,7 @@ class VstartDirectoryTest {
     void theGatewayListensOnLoopbackAndItsSecretIsPrivate() throws IOException {
         ClusterDirectory clusterDir = new ClusterDirectory(temporary);
         Files.writeString(clusterDir.conf(), "[global]\n");
-        clusterDir.writeGatewayConf(8000, "access", "secret");
+        clusterDir.writeGatewayConf(new ClusterSpec(1, 1, 0, "cephx", true, 1, "memory", 8000), "access", "secret");
         assertThat(clusterDir.conf()).content().contains("rgw frontends = beast endpoint=127.0.0.1:8000\n");
         assertThat(Files.getPosixFilePermissions(clusterDir.conf()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -59,7 +59,7 @@ class VstartDirectoryTest {
         Path file = Files.createFile(
                 Files.createDirectory(temporary.resolve("photos")).resolve("one"));
         try (FreePorts ports = new FreePorts()) {
-            ClusterSpec plan = new ClusterSpec(1, 1, 0, "none", ports.reserve(1), "memory", 0);
+            ClusterSpec plan = new ClusterSpec(1, 1, 0, "none", false, ports.reserve(1), "memory", 0);
             new ClusterCreator(new ClusterDirectory(temporary), plan).make();
         }
         Files.createFile(temporary.resolve("later.txt"));
@@ -91,7 +91,7 @@ class VstartDirectoryTest {
     @Test
     void aFailedCreationLeavesTheDirectoryEmpty() {
         try (FreePorts ports = new FreePorts()) {
-            ClusterSpec plan = new ClusterSpec(1, 1, 0, "none", ports.reserve(1), "memory\n[unclosed", 0);
+            ClusterSpec plan = new ClusterSpec(1, 1, 0, "none", false, ports.reserve(1), "memory\n[unclosed", 0);
             assertThatThrownBy(new ClusterCreator(new ClusterDirectory(temporary), plan)::make)
                     .hasMessage("vstart: cannot create the store of mon.a, osd.0");
         }
@@ -120,7 +120,7 @@ class VstartDirectoryTest {
         environment = Map.of("CEPH_CONF", temporary.resolve("c/ceph.conf").toString());
         ClusterDirectory clusterDir = new DirectoryOption().resolve(environment);
         clusterDir.claim();
-        clusterDir.writeConf(new ClusterSpec(1, 1, 0, "none", 1, "memory", 0), "fsid");
+        clusterDir.writeConf(new ClusterSpec(1, 1, 0, "none", false, 1, "memory", 0), "fsid");
         assertThat(output(1, "stop", "osd.7")).contains("there are mon.a osd.0");
         assertThat(output(0, "destroy")).isEmpty();
         assertThat(temporary).isEmptyDirectory();

@@ -35,7 +35,7 @@ class SecureModeTest {
 
     @Test
     void everyConnectionIsEncryptedAndNoOtherIsMade() throws IOException {
-        try (VstartCluster cluster = VstartCluster.start("--auth", "cephx", "--osds", "3")) {
+        try (VstartCluster cluster = VstartCluster.start("--ms-mode", "crc", "--osds", "3")) {
             cluster.vstart("stop");
             Path conf = cluster.conf();
             String secure = OPTIONS.stream().map(o -> o + " = secure\n").collect(Collectors.joining());
@@ -59,7 +59,7 @@ class SecureModeTest {
 
     @Test
     void modesFromTheMonitorsApplyAfterARestart() throws IOException {
-        try (VstartCluster cluster = VstartCluster.start("--auth", "cephx", "--osds", "1")) {
+        try (VstartCluster cluster = VstartCluster.start("--ms-mode", "crc", "--osds", "1")) {
             Shell shell = cluster.shell();
             shell.run("ceph", "osd", "pool", "create", "P", "1").ok();
             shell.run("ceph", "config", "set", "osd", "ms_service_mode", "secure")

@@ -63,7 +63,7 @@ class UpstreamProgramsTest {
                         "src/test/resources/interop/monitoring.py",
                         cluster.conf().toString());
                 assertThat(monitored.ok().out()).as("what monitoring tools ask").contains("all as expected");
-                storeEncrypted(cluster);
+                storeUnencrypted(cluster);
             }
             bench(shell);
         }
@@ -97,12 +97,12 @@ class UpstreamProgramsTest {
         assertThat(gone.err()).contains("No such file or directory");
     }
 
-    private static void storeEncrypted(VstartCluster cluster) {
+    private static void storeUnencrypted(VstartCluster cluster) {
         Shell shell = cluster.shell();
         String file = cluster.conf().toString();
-        shell.run("rados", "--ms_client_mode=secure", "-p", "P", "put", "secret", file)
+        shell.run("rados", "--ms_client_mode=crc", "-p", "P", "put", "secret", file)
                 .ok();
-        assertThat(shell.run("rados", "--ms_client_mode=secure", "-p", "P", "get", "secret", "-")
+        assertThat(shell.run("rados", "--ms_client_mode=crc", "-p", "P", "get", "secret", "-")
                         .ok()
                         .out())
                 .contains("[global]");

@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 
 /**
  * The workload that trains the OSD's AOT cache with what {@code rados bench} does not cover: large objects, small reads
- * and writes within them as librbd sends them, reads of data that is not cached, large omaps, and the secure mode.
+ * and writes within them as librbd sends them, reads of data that is not cached, large omaps, and the crc mode.
  *
  * <p>Each load has a fixed number of operations, so that a busy machine trains as much as an idle one. The JVM
  * optimizes a method after 5,000 to 15,000 calls, and the OSD that records is the primary for a third of the requests.
@@ -43,13 +43,12 @@ final class RadosTrainingLoad {
      *     overwrites
      */
     public static void main(String[] args) {
-        try (Rados secure = Rados.builder()
+        try (Rados plain = Rados.builder()
                 .conf(Path.of(args[0]))
-                .option("ms_client_mode", "secure")
+                .option("ms_client_mode", "crc")
                 .connect()) {
-            RadosTrainingLoad load = new RadosTrainingLoad(secure.ioCtx(args[1]));
-            load.fill();
-            load.readWhole(2 * OBJECTS);
+            RadosTrainingLoad load = new RadosTrainingLoad(plain.ioCtx(args[1]));
+            load.image(REPLICATED_OPERATIONS / 4);
         }
         try (Rados rados = Rados.builder().conf(Path.of(args[0])).connect()) {
             if (args.length == 2) { // A server has had the other kinds of load through S3.
