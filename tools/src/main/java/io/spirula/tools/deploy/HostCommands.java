@@ -217,8 +217,8 @@ record HostCommands(Deployment deployment) {
                 .out()
                 .println("The disks of " + name + " still have their data: erase them. If it ever had a monitor,"
                         + " it knew all keys: unless you trust its next owner, replace them with"
- + " 'ceph auth rotate', first those of client.admin and 'mon.'."
- + " See 'Removing a host' in docs/operate/operations.md.");
+                        + " 'ceph auth rotate', first those of client.admin and 'mon.'."
+                        + " See 'Removing a host' in docs/operate/operations.md.");
     }
 
     private @Nullable Host reachable(@Nullable String address) {

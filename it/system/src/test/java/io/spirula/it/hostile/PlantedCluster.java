@@ -90,16 +90,17 @@ final class PlantedCluster implements AutoCloseable {
                                         .formatted(name, role),
                                 Bytes.of(MARKER + "-Of-Login"))
                         .orThrow());
-        asGateway("user create --uid=victim --display-name=V --access-key=victim --secret-key=" + MARKER + "-s3");
+        radosgwAdmin(
+                "client.rgw",
+                "user create --uid=victim --display-name=V --access-key=victim --secret-key=" + MARKER + "-s3");
         S3Client victim = new S3Client(s3, "victim", MARKER + "-s3");
         victim.createBucket("private");
         victim.put("private", "object", Bytes.of(MARKER + "-body"));
     }
 
-    /** Runs {@code radosgw-admin} with the gateway's key. */
-    void asGateway(String line) {
+    void radosgwAdmin(String entity, String line) {
         List<String> words = new ArrayList<>(
-                List.of(VstartCluster.BIN.resolve("radosgw-admin").toString(), "-n", "client.rgw"));
+                List.of(VstartCluster.BIN.resolve("radosgw-admin").toString(), "-n", entity));
         words.addAll(List.of(line.split(" ")));
         daemons.shell().run(words).ok();
     }

@@ -171,7 +171,8 @@ class SecurityTableTest {
     }
 
     private void checkS3User() throws Exception {
-        cluster.asGateway("user create --uid=other --display-name=O --access-key=other --secret-key=of-the-other");
+        cluster.radosgwAdmin(
+                "client.rgw", "user create --uid=other --display-name=O --access-key=other --secret-key=of-the-other");
         S3Client user = new S3Client(cluster.s3, "other", "of-the-other");
         user.createBucket("own");
         for (String path : PRIVATE_S3_PATHS) {
@@ -244,8 +245,10 @@ class SecurityTableTest {
                     assertThat(key.words()).as("the installers' caps").containsSequence(service, caps));
         }
         cluster.daemons.ceph("osd pool create cold 1");
-        cluster.daemons.ceph("osd pool application enable cold rgw");
-        cluster.asGateway("zone placement migrate --data-pool cold --dry-run");
+        cluster.radosgwAdmin(
+                "client.admin",
+                "zone placement add --placement-id default-placement --storage-class COLD --data-pool cold");
+        cluster.radosgwAdmin("client.rgw", "zone placement migrate --data-pool cold --dry-run");
     }
 
     private void checkMds() {
