@@ -56,11 +56,18 @@ public record OsdSecretStore(AuthService auth, ConfigKeyService values) {
         }
     }
 
-    private static EntityName lockbox(Uuid uuid) {
+    /** Returns the client that may read the key of an encrypted disk. */
+public static EntityName lockbox(Uuid uuid) {
         return EntityName.client("osd-lockbox." + uuid);
     }
 
-    private static String dmcrypt(Uuid uuid) {
+    /** Returns the capabilities of {@link #lockbox}. */
+public static Map<String, String> lockboxCaps(Uuid uuid) {
+return Map.of("mon", "allow command \"config-key get\" with key=\"" + dmcrypt(uuid) + "\"");
+}
+
+/** Returns the config-key entry with the key of an encrypted disk. */
+public static String dmcrypt(Uuid uuid) {
         return "dm-crypt/osd/" + uuid + "/luks";
     }
 
@@ -93,9 +100,8 @@ public record OsdSecretStore(AuthService auth, ConfigKeyService values) {
             auth.put(OsdIdParser.name(osd), new EntityAuth(given.cephx, EntityAuth.OSD_CAPS));
         }
         if (!given.dmcrypt.isEmpty()) {
-            String caps = "allow command \"config-key get\" with key=\"" + dmcrypt(uuid) + "\"";
-            auth.put(lockbox(uuid), new EntityAuth(given.lockbox, Map.of("mon", caps)));
-            values.put(dmcrypt(uuid), given.dmcrypt);
+            auth.put(lockbox(uuid), new EntityAuth(given.lockbox, lockboxCaps(uuid)));
+values.put(dmcrypt(uuid), given.dmcrypt);
         }
     }
 

@@ -40,7 +40,8 @@ record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, Pr
         return values(UNFINISHED);
     }
 
-    private TreeMap<String, String> values(String prefix) {
+    /** Returns the config-key entries with a prefix, by the rest of their names. */
+TreeMap<String, String> values(String prefix) {
         TreeMap<String, String> values = new TreeMap<>();
         cluster.run("config-key dump", Map.of("key", prefix))
                 .forEachEntry((key, value) -> values.put(key.substring(prefix.length()), value.asText()));

@@ -197,6 +197,9 @@ record HostCommands(Deployment deployment) {
             removeMds(host, name);
         }
         osds.forEach(osd -> new OsdCommands(deployment).retire(host, name, osd, "osd purge"));
+if (host != null) {
+deployment.run(host, name, "release the disks", HostScript.CLOSE_VOLUMES.with("all"));
+}
         if (deployment.monitors().contains(name)) {
             deployment.cluster().run("mon ok-to-rm", Map.of("id", name));
             deployment.cluster().run("mon rm", Map.of("name", name));

@@ -1,5 +1,6 @@
 package io.spirula.tools.deploy;
 
+import io.spirula.common.types.Uuid;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.host.setup.NewOsd;
 import java.time.Duration;
@@ -17,7 +18,19 @@ record OsdCommands(Deployment deployment) {
     /** The time in which PGs peer and report after an OSD has stopped. */
     private static final Duration REPORTS = Duration.ofSeconds(15);
 
-    /** Adds an OSD on a disk or in a directory, or completes an interrupted run. */
+    /** Encrypts and unlocks the disks of a layout, and returns the layout within them. */
+OsdLayout encrypt(String name, OsdLayout layout) {
+return new EncryptedDisks(deployment, deployment.host(name), name).open(layout);
+}
+
+/** Throws a {@link DeployException} if the monitors have a key for an OSD's disk. */
+void requireUnencrypted(String id) {
+if (EncryptedDisks.storedKey(deployment, Uuid.parse(entry(id).path("uuid").asText())).isPresent()) {
+throw new DeployException("osd." + id + " is encrypted: give --dmcrypt, or --no-dmcrypt for a plain disk");
+}
+}
+
+/** Adds an OSD on a disk or in a directory, or completes an interrupted run. */
     void add(String name, OsdLayout layout) {
         Host host = deployment.host(name);
         String uuid = prepare(host, name, layout);
@@ -75,6 +88,7 @@ record OsdCommands(Deployment deployment) {
             deployment.retry("osd." + id + " can be replaced", REPORTS, () -> requireUnneeded(id));
             deployment.cluster().run("osd ok-to-stop", Map.of("ids", List.of(id)));
             retire(host, name, id, "osd destroy");
+deployment.run(host, name, "release the old disk", HostScript.CLOSE_VOLUMES.with(id));
         }
         start(host, name, layout, uuid, Integer.parseInt(id));
     }
@@ -116,7 +130,7 @@ record OsdCommands(Deployment deployment) {
                 .orElseThrow(() -> new DeployException("the cluster has no osd." + id + ": see 'ceph osd tree'"));
     }
 
-    private String hostOf(String id) {
+    String hostOf(String id) {
         return deployment.osds().entrySet().stream()
                 .filter(host -> host.getValue().contains(id))
                 .map(Map.Entry::getKey)

@@ -99,8 +99,17 @@ public final class Spirula {
                     List<String> paths,
             @Mixin LayoutOptions layout) {
         OsdCommands osds = new OsdCommands(deployment);
-        paths.stream().map(layout::with).toList().forEach(one -> osds.add(host, one));
-    }
+        for (OsdLayout one : paths.stream().map(layout::with).toList()) {
+osds.add(host, layout.isEncrypted ? osds.encrypt(host, one) : one);
+}
+remindOfBackup(layout);
+}
+
+private void remindOfBackup(LayoutOptions layout) {
+if (layout.isEncrypted) {
+deployment.out().println("Only the monitors have the keys: run 'ceph-monstore-tool FILE backup' now.");
+}
+}
 
     @Command(
             name = "replace-osd",
@@ -109,11 +118,22 @@ public final class Spirula {
     void replaceOsd(
             @Parameters(paramLabel = "ID", description = "The OSD's number.") String id,
             @Parameters(paramLabel = "DEVICE|DIR", description = "An empty disk or directory.") String path,
-            @Mixin LayoutOptions layout) {
+@Option(names = "--no-dmcrypt", description = "Give an encrypted OSD a disk without encryption.") boolean endsEncryption,
+@Mixin LayoutOptions layout) {
         if (!id.matches("(osd\\.)?[0-9]{1,9}")) {
             throw new DeployException(id + " is not the number of an OSD");
         }
-        new OsdCommands(deployment).replace(id.replace("osd.", ""), layout.with(path));
+        if (endsEncryption && layout.isEncrypted) {
+throw new DeployException("give either --dmcrypt or --no-dmcrypt");
+}
+String number = id.replace("osd.", "");
+OsdCommands osds = new OsdCommands(deployment);
+OsdLayout disks = layout.with(path);
+if (!endsEncryption && !layout.isEncrypted) {
+osds.requireUnencrypted(number);
+}
+osds.replace(number, layout.isEncrypted ? osds.encrypt(osds.hostOf(number), disks) : disks);
+remindOfBackup(layout);
     }
 
     @Command(
@@ -195,6 +215,9 @@ public final class Spirula {
     static final class LayoutOptions {
         @Option(names = "--raw", description = "Store the data on the disk without a file system. Needs --block.db.")
         boolean isRaw;
+
+@Option(names = "--dmcrypt", description = "Encrypt the disks with LUKS2. The monitors keep the keys.")
+boolean isEncrypted;
 
         @Option(
                 names = {"--block.db", "--db-devices"},

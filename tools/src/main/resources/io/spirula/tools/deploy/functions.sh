@@ -63,6 +63,19 @@ start_monitor() {
 
 fs_uuid() { blkid -p -s UUID -o value "$1"; }
 
+label() { blkid -p -s LABEL -o value "$1" || true; }
+
+require_empty() {
+  if [ -n "$(wipefs --no-act --parsable "$1")" ] || [ "$(lsblk --noheadings --output NAME "$1" | wc -l)" != 1 ]; then
+    fail "$1 has data or partitions. If nobody needs them: wipefs --all $1"
+  fi
+}
+
+# volume_of PATH: prints the name of the encrypted volume of open-volume.sh that a path leads to, or nothing.
+volume_of() {
+  echo "$1" | sed -nE 's,^(/var/lib/ceph/dmcrypt/|/dev/mapper/spirula-)([a-z]+-[0-9a-f-]{36}).*,\2,p'
+}
+
 # add_to_fstab UUID MOUNT-POINT
 add_to_fstab() {
   [ -z "$(tail -c 1 /etc/fstab 2> /dev/null)" ] || echo >> /etc/fstab # The last line has no line break.

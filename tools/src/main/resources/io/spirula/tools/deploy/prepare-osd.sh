@@ -13,16 +13,8 @@ path=$1 raw=$2 db=$3
 # Ceph's type of a partition with an OSD's data. Source: udev/95-ceph-osd.rules of ceph-disk.
 partition_type=cafecafe-9b03-4f30-b4c6-b4b80ceff106
 
-label() { blkid -p -s LABEL -o value "$1" || true; }
-
 partition_uuid() {
   sfdisk --dump "$path" 2> /dev/null | sed -n 's/.* uuid=\([^,]*\), name="spirula-block".*/\1/p' | tr A-F a-f
-}
-
-require_empty() {
-  if [ -n "$(wipefs --no-act --parsable "$1")" ] || [ "$(lsblk --noheadings --output NAME "$1" | wc -l)" != 1 ]; then
-    fail "$1 has data or partitions. If nobody needs them: wipefs --all $1"
-  fi
 }
 
 require_directory() {
@@ -31,7 +23,10 @@ require_directory() {
 }
 
 # Each disk or directory must be empty, or prepared for the same purpose. These checks change nothing.
-if [ -n "$raw" ]; then
+volume=$(volume_of "$path")
+if [ -n "$raw" ] && [ -n "$volume" ]; then
+  uuid=${volume#*-} block=$path # An encrypted disk needs no partition, because its header has the uuid.
+elif [ -n "$raw" ]; then
   case $(lsblk --nodeps --noheadings --output TYPE "$path" 2> /dev/null) in
     disk | loop) ;;
     *) fail "--raw needs a whole disk, and $path is none" ;;
@@ -70,7 +65,7 @@ elif [ -n "$db" ]; then
   as_ceph test -x "$root" || fail "the user ceph can't enter $db"
 fi
 
-if [ -n "$raw" ]; then
+if [ -n "$raw" ] && [ -z "$volume" ]; then
   if [ -z "$(partition_uuid)" ]; then
     dd if=/dev/zero of="$path" bs=1M count=2 conv=fsync status=none # Overwrites the label of an erased OSD.
     printf 'label: gpt\nstart=1MiB, type=%s, name=spirula-block\n' "$partition_type" |
@@ -83,6 +78,9 @@ if [ -n "$raw" ]; then
     udevadm trigger --settle --parent-match "$(readlink -f "$path")" || true
   fi
   [ -b "$block" ] || fail "udev has not created $block for the partition of $path"
+fi
+
+if [ -n "$raw" ]; then
   if ! [ -d "$root/$uuid/osd" ] && ! cmp -s -n 4096 "$block" /dev/zero; then
     fail "$path has the data of an OSD whose database is not in $db. If nobody needs it: wipefs --all $path"
   fi

@@ -5,6 +5,8 @@ set -e
 . ./functions.sh
 path=$1 raw=$2 db=$3 id=$4 uuid=$5 keyring=$6
 directory=/var/lib/ceph/osd/ceph-$id block=/dev/disk/by-partuuid/$uuid
+volume=$(volume_of "$path")
+[ -z "$volume" ] || block=$path
 
 if [ -n "$db" ]; then
   db_directory=$(db_root "$db")/$uuid
@@ -73,11 +75,17 @@ if [ -n "$db" ]; then
     printf '[Unit]\nRequiresMountsFor=%s\n' "$db_directory/db"
     if [ -n "$raw" ]; then
       device=$(systemd-escape --path --suffix=device "$block")
-      printf 'Wants=%s\nAfter=%s\n' "$device" "$device"
+      [ -n "$volume" ] || printf 'Wants=%s\nAfter=%s\n' "$device" "$device"
       printf '[Service]\nPrivateDevices=false\nDevicePolicy=closed\nDeviceAllow=%s rw\n' "$block"
     fi
   } > "$drop_ins/devices.conf"
 fi
+# Unlike Requires, Wants lets an OSD with a locked disk fail, so that systemd restarts it and tries to unlock again.
+rm -f "$drop_ins/dmcrypt.conf"
+for name in $volume $(volume_of "$(readlink "$directory/block.db")"); do
+  unit=spirula-unlock@$name.service
+  printf '[Unit]\nWants=%s\nAfter=%s\n' "$unit" "$unit" >> "$drop_ins/dmcrypt.conf"
+done
 systemctl daemon-reload
 systemctl reset-failed "ceph-osd@$id" 2> /dev/null || true # systemd does not start a unit that has failed too often.
 rm -f "/run/ceph/ceph-osd@$id.failures" # The failures of a replaced disk must not delay the new one.

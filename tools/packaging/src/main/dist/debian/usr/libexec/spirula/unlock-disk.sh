@@ -1,0 +1,36 @@
+#!/bin/sh
+# Unlocks a disk of 'spirula add-osd --dmcrypt', and mounts its file system, unless that has been done.
+#
+#   unlock-disk.sh VOLUME      gets the key from the monitors
+#   unlock-disk.sh VOLUME -    reads the key from the standard input
+#
+# VOLUME is osd-UUID, block-UUID (a raw disk) or db-UUID. See docs/operate/encrypted-disks.md.
+set -eu
+volume=${1:?name a volume of /etc/ceph/dmcrypt}
+uuid=${volume#*-} mapped=/dev/mapper/spirula-$volume directory=/var/lib/ceph/dmcrypt/$volume
+
+fail() {
+  echo "cannot unlock $volume: $*" >&2
+  exit 1
+}
+
+if ! [ -b "$mapped" ]; then
+  disk=$(findfs "UUID=$uuid" 2> /dev/null) || fail "no disk has this uuid"
+  if [ "${2-}" = - ]; then
+    key=$(cat)
+  else
+    key=$(timeout 60 ceph --keyring "/etc/ceph/dmcrypt/$volume" --name "client.osd-lockbox.$uuid" \
+      --connect-timeout 20 --ms-mon-client-mode secure config-key get "dm-crypt/osd/$uuid/luks") ||
+      fail "the monitors have not given its key"
+  fi
+  # The key is in no process's arguments, because printf is built into the shell.
+  printf %s "$key" | cryptsetup open --type luks2 --allow-discards --key-file - "$disk" "spirula-$volume"
+fi
+
+if [ "${volume%%-*}" = block ]; then
+  chown ceph:ceph "$mapped"
+elif ! findmnt "$directory" > /dev/null; then
+  e2fsck -p "$mapped" >&2 || [ $? -lt 4 ] || fail "its file system needs 'e2fsck $mapped'"
+  install -d -m 755 /var/lib/ceph/dmcrypt "$directory"
+  mount -t ext4 -o noatime "$mapped" "$directory"
+fi
