@@ -34,6 +34,11 @@ public final class ClientBootstrap {
         return Rados.connect(config, null, null, List.of());
     }
 
+    /** Connects a client that only sends commands to the monitors, and whose key need not read the OSD map. */
+    public static Rados connectToMonitors(Config config) {
+        return Rados.connectToMonitors(config);
+    }
+
     /**
      * Connects with a configuration that has been read already, on a reactor that is shared with the application. Must
      * not be called on that reactor.

@@ -49,8 +49,18 @@ public final class Rados implements AutoCloseable {
             List<OperationListener> listeners) {
         SilentSlf4j.start();
         RadosClient client = new RadosClient(config, environment, callbacks, listeners);
+        return awaitConnection(client, client::connect);
+    }
+
+    static Rados connectToMonitors(Config config) {
+        SilentSlf4j.start();
+        RadosClient client = new RadosClient(config, null, null, List.of());
+        return awaitConnection(client, () -> client.connect(() -> CompletableFuture.completedFuture(true)));
+    }
+
+    private static Rados awaitConnection(RadosClient client, Supplier<CompletableFuture<?>> start) {
         try {
-            return client.await(() -> connect(client, null), client.settings.connectTimeout);
+            return client.await(() -> connect(client, null, start), client.settings.connectTimeout);
         } catch (RuntimeException e) {
             client.close();
             throw e;
@@ -63,13 +73,14 @@ public final class Rados implements AutoCloseable {
             @Nullable Executor callbacks,
             List<OperationListener> listeners) {
         RadosClient client = new RadosClient(config, environment, callbacks, listeners);
-        return connect(client, client.callbacks);
+        return connect(client, client.callbacks, client::connect);
     }
 
-    private static CompletableFuture<Rados> connect(RadosClient client, @Nullable Executor callbacks) {
+    private static CompletableFuture<Rados> connect(
+            RadosClient client, @Nullable Executor callbacks, Supplier<CompletableFuture<?>> start) {
         CallFuture<Rados> call = new CallFuture<Rados>(client, callbacks).releasing(Rados::close);
         call.onGivingUp(client::close);
-        return client.call(call, same -> client.connect().thenApply(map -> new Rados(client)));
+        return client.call(call, same -> start.get().thenApply(ready -> new Rados(client)));
     }
 
     /** {@return the same client with asynchronous calls} */

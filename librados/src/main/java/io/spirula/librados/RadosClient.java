@@ -177,13 +177,18 @@ final class RadosClient
      * the client is closed.
      */
     CompletableFuture<OsdMap> connect() {
+        return connect(() -> objecter.mapWaiters().await(objecter.map(), 1, settings.connectTimeout));
+    }
+
+    /** Connects like {@link #connect()}, but waits for {@code then} in place of the OSD map. */
+    <T> CompletableFuture<T> connect(Supplier<CompletableFuture<T>> then) {
         messenger.setDispatcher(this);
         monClient.start();
         objecter.start();
         return monClient
                 .authenticated(settings.connectTimeout)
-                .thenCompose(v -> objecter.mapWaiters().await(objecter.map(), 1, settings.connectTimeout))
-                .whenComplete((map, error) -> {
+                .thenCompose(v -> then.get())
+                .whenComplete((result, error) -> {
                     if (ownReactor != null) {
                         NettyStartupLogFilter.clientStarted();
                     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.daemon.DaemonOwner;
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
@@ -51,17 +52,23 @@ public final class ClusterRecovery {
      * @throws ConfigException if the recovery is not safe, or data is missing
      */
     public static void run(
-            DaemonOwner process, List<Path> directories, boolean isForced, DaemonLogControl log, PrintStream out)
+            DaemonOwner process,
+            List<Path> directories,
+            boolean isForced,
+            HostSecrets secrets,
+            DaemonLogControl log,
+            PrintStream out)
             throws IOException, InterruptedException {
         DiskSet disks = DiskSet.examine(directories);
+        secrets.requireKey(disks);
         ServerStartup.lock(disks);
         ClusterRecovery recovery = new ClusterRecovery(disks, out);
         Membership last = disks.membership()
                 .orElseThrow(() -> new ConfigException("no directory has a cluster: are the disks mounted?"));
         MachineNotes.ofUser().requireNotLeftBehind(last);
-        recovery.restoreQuorum(last, isForced);
-        ServerOptions options =
-                ServerOptions.storageOnly(directories, HostNetwork.isOwn(last.address()) ? last.address() : null);
+        recovery.restoreQuorum(last, isForced, secrets.text());
+        ServerOptions options = ServerOptions.storageOnly(
+                directories, HostNetwork.isOwn(last.address()) ? last.address() : null, secrets);
         RunningHost host = new RunningHost(
                 process, options, disks, new ServerStartup(options, disks, out).prepare(false), false, log);
         try {
@@ -73,8 +80,8 @@ public final class ClusterRecovery {
                 "All data is available. Start the server as usual, and use 'spirula replace-disk' for each new disk.");
     }
 
-    private void restoreQuorum(Membership machine, boolean isForced) throws InterruptedException {
-        LocalMonitors monitors = LocalMonitors.read(disks);
+    private void restoreQuorum(Membership machine, boolean isForced, SealedText secrets) throws InterruptedException {
+        LocalMonitors monitors = LocalMonitors.read(disks, secrets);
         // An unfinished copy has forgotten what its monitor had accepted.
         monitors.stores().values().removeIf(store -> !store.isWhole());
         MonMap map = monitors.newestMap()

@@ -3,6 +3,8 @@ package io.spirula.host;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
@@ -223,7 +225,12 @@ final class DiskAgent {
         turn.next(state, name, System.nanoTime()).ifPresent(cluster.admin()::change);
         Supervisor running = monitor;
         boolean isMember = state.monitors().containsKey(name);
-        boolean isBroken = running == null || running.isWaiting() && running.failures() >= MONITOR_FAILURES;
+        // A new store does not help a monitor that cannot get its wrapping key.
+        boolean isBroken = running == null
+                || running.isWaiting()
+                        && running.failures() >= MONITOR_FAILURES
+                        && (daemons.secrets().wrapping().isNone()
+                                || !(running.lastFailure() instanceof ConfigException));
         if (isMember
                 && isBroken
                 && !state.quorum().contains(name)
@@ -240,11 +247,16 @@ final class DiskAgent {
             }
         } else if (running == null && turn.hasTurn()) {
             addMonitor(label, cluster);
-        } else if (!monHostOfClients.equals(label.membership().monHost())) {
+        } else if (!monHostOfClients.equals(label.membership().monHost()) || disk.hasLostKeyring()) {
             disk.write(label);
+            WrappingKey wrapping = daemons.secrets().wrapping();
+            if (!wrapping.isNone()) {
+                disk.deletePlainKeys();
+            }
             disk.writeClientFiles(
-                    label.membership(),
-                    Keyring.of(NewCluster.ADMIN, CryptoKey.parse(cluster.admin().key(NewCluster.ADMIN))));
+                    label,
+                    Keyring.of(NewCluster.ADMIN, CryptoKey.parse(cluster.admin().key(NewCluster.ADMIN))),
+                    wrapping);
             monHostOfClients = label.membership().monHost();
             id = label.osd();
         }
@@ -270,7 +282,8 @@ final class DiskAgent {
         var key = new EntityAuth(CryptoKey.parse(cluster.admin().key(NewCluster.MONITORS)), EntityAuth.MON_CAPS);
         disk.createMonitor(
                 MonMap.of(label.membership().fsid(), 0, Instant.now(), members),
-                Keyring.EMPTY.with(NewCluster.MONITORS, key));
+                Keyring.EMPTY.with(NewCluster.MONITORS, key),
+                daemons.secrets());
         startMonitor(placed);
     }
 
@@ -285,6 +298,11 @@ final class DiskAgent {
     /** Starts no further daemon. The caller stops those that run. */
     synchronized void stop() {
         isStopped = true;
+        try {
+            disk.forgetKeyring();
+        } catch (IOException e) {
+            LOG.warn("cannot delete the administrator's keyring: {}", e.toString());
+        }
     }
 
     private synchronized boolean isStopped() {

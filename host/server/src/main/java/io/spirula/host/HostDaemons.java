@@ -1,8 +1,12 @@
 package io.spirula.host;
 
 import io.spirula.common.admin.DaemonLogControl;
+import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
@@ -11,6 +15,7 @@ import io.spirula.host.daemon.HostMemory;
 import io.spirula.host.daemon.Supervisor;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskLabel;
+import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
 import io.spirula.host.setup.NewOsd;
 import io.spirula.mds.daemon.MdsMain;
@@ -49,7 +54,12 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
         return Config.of(name, options.conf())
                 .withDefaults(Map.of("admin_socket", "", "host", machine.host()))
                 .with(Map.of("fsid", machine.fsid().toString(), "mon_host", machine.monHost(), "public_addr", address))
+                .with(options.secrets().options())
                 .with(own);
+    }
+
+    SealedText secrets() {
+        return options.secrets().text();
     }
 
     Supervisor startMonitor(DiskDirectory disk, DiskLabel label) {
@@ -82,8 +92,22 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
                         disk.osd().toString(),
                         "osd_uuid",
                         label.uuid().toString(),
-                        "keyring",
-                        disk.osd().resolve("keyring").toString()));
+                        "key",
+                        osdKey(disk, NewOsd.name(label.osd()))));
+    }
+
+    private String osdKey(DiskDirectory disk, EntityName name) {
+        try {
+            secrets().reseal(disk.osdKeyring());
+            Keyring keyring = secrets().keyring(disk.osdKeyring()).requireUsable(name);
+            CryptoKey key = keyring.key(name);
+            if (key == null) {
+                throw new ConfigException(keyring.missingKeyMessage(name));
+            }
+            return key.toBase64();
+        } catch (IOException e) {
+            throw new ConfigException("can't read the key: " + DiskSet.describe(e), e);
+        }
     }
 
     /** Creates the directory of an OSD that has never run, in place of an incomplete one. */
@@ -91,7 +115,7 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
         DirectoryTreeDeleter.delete(disk.osd());
         Files.createDirectory(
                 disk.osd(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        DiskDirectory.write(disk.osd().resolve("keyring"), osd.keyring());
+        DiskDirectory.write(disk.osdKeyring(), secrets().seal(osd.keyring()));
         host().createOsd(osdConfig(disk, label));
     }
 

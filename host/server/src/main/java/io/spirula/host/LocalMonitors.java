@@ -1,5 +1,6 @@
 package io.spirula.host;
 
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.host.disk.DiskLabel;
@@ -23,21 +24,21 @@ import org.slf4j.LoggerFactory;
  *
  * @param stores those that can be read
  */
-record LocalMonitors(DiskSet disks, Map<DiskDirectory, StoppedMonitor> stores) {
+record LocalMonitors(DiskSet disks, Map<DiskDirectory, StoppedMonitor> stores, SealedText secrets) {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMonitors.class);
 
-    static LocalMonitors read(DiskSet disks) throws InterruptedException {
+    static LocalMonitors read(DiskSet disks, SealedText secrets) throws InterruptedException {
         Map<DiskDirectory, StoppedMonitor> stores = new LinkedHashMap<>();
-        disks.onEach(disks.labels().keySet(), LocalMonitors::read)
+        disks.onEach(disks.labels().keySet(), disk -> read(disk, secrets))
                 .forEach((disk, store) -> store.ifPresent(found -> stores.put(disk, found)));
-        return new LocalMonitors(disks, stores);
+        return new LocalMonitors(disks, stores, secrets);
     }
 
-    private static Optional<StoppedMonitor> read(DiskDirectory disk) {
+    private static Optional<StoppedMonitor> read(DiskDirectory disk, SealedText secrets) {
         if (!disk.hasMonitor()) {
             return Optional.empty();
         }
-        try (var store = disk.openMonitor()) {
+        try (var store = disk.openMonitor(secrets)) {
             return Optional.of(StoppedMonitor.read(store));
         } catch (StoreFailure e) {
             LOG.error("{}", e.getMessage()); // The disk's OSD may still work.
@@ -82,7 +83,7 @@ record LocalMonitors(DiskSet disks, Map<DiskDirectory, StoppedMonitor> stores) {
             if (map.rank(name) < 0 && own.rank(name) >= 0) {
                 disk.deleteMonitor();
             } else if (!own.monitors().equals(map.monitors())) {
-                try (var store = disk.openMonitor()) {
+                try (var store = disk.openMonitor(secrets)) {
                     StoppedMonitor.adopt(store, map);
                 }
             }

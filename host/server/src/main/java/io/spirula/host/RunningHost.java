@@ -37,6 +37,7 @@ final class RunningHost {
     final List<DiskAgent> agents;
     private final DaemonOwner process;
     private final DiskSet disks;
+    private final String key;
     private final List<Supervisor> withoutDisk = new ArrayList<>();
     private @Nullable ClusterAdmin admin;
     private boolean hasSeenCluster;
@@ -55,6 +56,7 @@ final class RunningHost {
             DaemonLogControl log) {
         this.process = process;
         this.disks = disks;
+        key = options.secrets().text().open(membership.key(), "the disks' labels");
         link = new ClusterLink(membership);
         daemons = new HostDaemons(
                 options, new HostMemory(process.heapBytes(), disks.all().size()), link::membership, log);
@@ -113,7 +115,7 @@ final class RunningHost {
             polls--;
         }
         Membership machine = link.membership();
-        return await(ClusterAdmin.client(Membership.CLIENT, machine.key(), machine.monHost())
+        return await(ClusterAdmin.client(Membership.CLIENT, key, machine.monHost())
                         .connectAsync())
                 .map(ClusterAdmin::new);
     }

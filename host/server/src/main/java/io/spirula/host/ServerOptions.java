@@ -32,11 +32,12 @@ public record ServerOptions(
         boolean mayCreate,
         boolean hasGateway,
         User.@Nullable AccessKey rootKey,
-        CephConf conf) {
+        CephConf conf,
+        HostSecrets secrets) {
     public static final int DEFAULT_PORT = 7480;
 
     /** Returns the options with which only the monitors and OSDs of existing disks run. */
-    static ServerOptions storageOnly(List<Path> directories, @Nullable String address) {
+    static ServerOptions storageOnly(List<Path> directories, @Nullable String address, HostSecrets secrets) {
         return new ServerOptions(
                 directories,
                 "endpoint=127.0.0.1:" + DEFAULT_PORT,
@@ -48,7 +49,8 @@ public record ServerOptions(
                 false,
                 false,
                 null,
-                CephConf.EMPTY);
+                secrets.conf(),
+                secrets);
     }
 
     List<FrontendEndpoint> endpoints() {

@@ -1,6 +1,7 @@
 package io.spirula.host;
 
 import io.spirula.common.format.NumberFormats;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.pool.PgPool;
@@ -70,6 +71,11 @@ final class ServerReport {
                 .flatMap(agent -> agent.conf().stream())
                 .findFirst()
                 .ifPresent(conf -> lines.add("RADOS, RBD   export CEPH_CONF=" + conf));
+        WrappingKey wrapping = options.secrets().text().wrapping();
+        if (!wrapping.isNone()) {
+            lines.add("encrypted    the keys on these disks, under " + wrapping
+                    + "; not RBD, CephFS or plain S3 objects");
+        }
         String caveat = isRecovering(cluster.admin()) ? " (once the running recovery has ended)" : "";
         tolerance(state).forEach(line -> lines.add(line.contains(" any ") ? line + caveat : line));
         Stream.of(

@@ -5,6 +5,7 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.HostName;
 import io.spirula.common.config.MonHostParser;
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
@@ -53,6 +54,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
      * @throws ConfigException if the server must not start
      */
     Membership prepare(boolean mayCreate) throws IOException, InterruptedException {
+        options.secrets().requireKey(disks);
         lock(disks);
         FrontendEndpoint main = options.mainEndpoint();
         for (FrontendEndpoint endpoint : options.endpoints()) {
@@ -96,6 +98,10 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         });
     }
 
+    private SealedText secrets() {
+        return options.secrets().text();
+    }
+
     private void requireAllDisks() {
         if (!disks.problems().isEmpty()) {
             throw new ConfigException(disks.problems().getFirst());
@@ -123,8 +129,8 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         MonMap map = MonMap.of(cluster.fsid(), 0, now, monitors);
         Keyring keys = cluster.keyring().withNewKey(Membership.CLIENT, EntityAuth.ADMIN_CAPS, RANDOM, now);
         String key = Objects.requireNonNull(keys.key(Membership.CLIENT)).toBase64();
-        var membership =
-                new Membership(map.fsid(), hostName(), address, port, key, monHost(map), layout.toString(), List.of());
+        var membership = new Membership(
+                map.fsid(), hostName(), address, port, secrets().seal(key), monHost(map), layout.toString(), List.of());
         disks.update(all, disk -> {
             int osd = all.indexOf(disk);
             DiskLabel label = claim(
@@ -136,7 +142,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                             DiskLabel.Stage.FOUNDING,
                             osd < monitors.size() ? osd : 0));
             if (osd < monitors.size()) {
-                disk.createMonitor(map, keys);
+                disk.createMonitor(map, keys, secrets());
             }
             return label;
         });
@@ -174,6 +180,9 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         try (var admin = new ClusterAdmin(
                 ClusterAdmin.client(Membership.CLIENT, key, token.monHost()).connect())) {
             state = admin.state();
+            options.secrets()
+                    .requireSameAs(
+                            admin.run("mon metadata"), PoolPlan.layout(state).isPresent());
         }
         requireLayout(options, state);
         if (disks.all().size() < 2 && PoolPlan.needsPairOfDisks(state)) {
@@ -182,7 +191,14 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
         boolean isTaken = state.map().crushMap().itemId(hostName()) != null;
         String host = hostName() + (isTaken ? "-" + HexFormat.of().toHexDigits(RANDOM.nextLong(), 6) : "");
         var membership = new Membership(
-                state.map().fsid(), host, address, options.portOfNewMonitors(), key, state.monHost(), "", List.of());
+                state.map().fsid(),
+                host,
+                address,
+                options.portOfNewMonitors(),
+                secrets().seal(key),
+                state.monHost(),
+                "",
+                List.of());
         disks.update(
                 disks.all(),
                 disk -> claim(disk, new DiskLabel(membership, Uuid.random(RANDOM), -1, DiskLabel.Stage.NEW, 0)));
@@ -208,7 +224,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                     + token.fsid() + ": clusters cannot be merged");
         }
         relabel(disks, last);
-        LocalMonitors monitors = LocalMonitors.read(disks);
+        LocalMonitors monitors = LocalMonitors.read(disks, secrets());
         Optional<MonMap> stored = monitors.newestMap();
         List<EntityAddrs> known = stored.map(
                         map -> map.members().stream().map(MonInfo::addrs).toList())
@@ -241,6 +257,7 @@ record ServerStartup(ServerOptions options, DiskSet disks, PrintStream out) {
                     .distinct()
                     .collect(Collectors.joining(",")));
         }
+        now = now.withKey(secrets().reseal(now.key(), "the disks' labels"));
         relabel(disks, now);
         return now;
     }

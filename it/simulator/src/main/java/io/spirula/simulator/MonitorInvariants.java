@@ -45,7 +45,7 @@ public final class MonitorInvariants {
     public void check() {
         for (int i = 0; i < seen.length; i++) {
             SimMonitor monitor = monitors.get(i);
-            StoreState state = new StoreState(monitor.store(), monitor.store().transactions());
+            StoreState state = new StoreState(monitor.stored(), monitor.stored().transactions());
             if (!state.equals(checked[i])) {
                 checkValues(i, monitor);
                 checked[i] = state;

@@ -1,6 +1,7 @@
 package io.spirula.simulator;
 
 import io.spirula.common.config.Config;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.mgrlink.MgrToMonInterface;
 import io.spirula.common.mgrlink.MonToMgrInterface;
@@ -10,6 +11,8 @@ import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mgr.daemon.ModuleClientFactories;
 import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.quorum.QuorumStatus;
+import io.spirula.mon.store.EncryptedStore;
+import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import io.spirula.testing.rados.ClusterBlueprint;
@@ -36,7 +39,8 @@ public final class SimMonitor {
     private final SimHost host;
     private final RandomGenerator random;
     private final SimDiskTiming disk;
-    private final MemoryKeyValueStore store = new MemoryKeyValueStore();
+    private final MemoryKeyValueStore stored = new MemoryKeyValueStore();
+    private KeyValueStore store = stored;
     private final ArrayDeque<PendingStoreWrite> uncommitted = new ArrayDeque<>();
     private MonDaemon daemon;
     private @Nullable MgrDaemon manager;
@@ -66,8 +70,14 @@ public final class SimMonitor {
         return ClusterBlueprint.monitorName(rank);
     }
 
-    public MemoryKeyValueStore store() {
+    /** Returns the store as the monitor sees it. */
+    public KeyValueStore store() {
         return store;
+    }
+
+    /** Returns the store as it is on the disk, where it may be encrypted. */
+    MemoryKeyValueStore stored() {
+        return stored;
     }
 
     /**
@@ -196,5 +206,11 @@ public final class SimMonitor {
         }
         host.restart();
         daemon = run();
+    }
+
+    /** Restarts a crashed monitor with a wrapping key, which it keeps for later restarts. */
+    void restart(WrappingKey wrapping) {
+        store = EncryptedStore.open(stored, wrapping, random).rewrap(wrapping);
+        restart();
     }
 }

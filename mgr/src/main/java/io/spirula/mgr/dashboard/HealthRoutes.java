@@ -16,6 +16,7 @@ import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.control.Runbook;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
+import io.spirula.common.kms.EncryptionAtRest;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.OsdTree;
@@ -295,7 +296,11 @@ record HealthRoutes(
         return Json.object()
                 .put("mon_status", status.put("monmap", monmap))
                 .put("in_quorum", in)
-                .put("out_quorum", out);
+                .put("out_quorum", out)
+                .put(
+                        "encryption",
+                        EncryptionAtRest.describe(
+                                state.metadata().monitors(), state.metadata().osds()));
     }
 
     private Object history(ApiCall call) {

@@ -33,7 +33,7 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
 
     public CommandHandlerResult handle(CommandInvocation call) {
         MonStoreBackup backup = take();
-        return CommandHandlerResult.output(backup.encode()).withText(backup.toString());
+        return CommandHandlerResult.output(store.sealBackup(backup.encode())).withText(backup.toString());
     }
 
     private MonStoreBackup take() {

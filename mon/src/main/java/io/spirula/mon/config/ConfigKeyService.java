@@ -36,7 +36,7 @@ public final class ConfigKeyService extends PaxosService {
     private static final String SUBSCRIPTION = "kv:";
 
     /** The monitor store's prefix for config-key entries, as in Ceph. */
-    private static final String KEYS = "mon_config_key";
+    public static final String KEYS = "mon_config_key";
 
     private final MonSessionMap sessions;
 

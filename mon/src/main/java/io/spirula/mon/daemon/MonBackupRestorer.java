@@ -12,11 +12,14 @@ import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Uuid;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.backup.MonStoreBackup;
+import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.mdsmap.FsMapRestorer;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osd.OsdSecretStore;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a monitor store from a backup and from the maps and keys that were collected from the OSDs.
@@ -57,6 +61,11 @@ public final class MonBackupRestorer {
     public MonBackupRestorer(MonStoreBackup backup) {
         this.backup = backup;
         old.apply(backup.keys());
+    }
+
+    /** Returns the key of an encrypted disk, or null if the backup has none. */
+    public @Nullable Bytes diskKey(Uuid uuid) {
+        return old.get(ConfigKeyService.KEYS, OsdSecretStore.dmcrypt(uuid));
     }
 
     /** Returns the monitor map of the backup. */

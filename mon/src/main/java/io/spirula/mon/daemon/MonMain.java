@@ -19,6 +19,8 @@ import io.spirula.common.daemon.DaemonCommandLine;
 import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.kms.SealedText;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.mgrlink.MonToMgrInterface;
 import io.spirula.common.msgr.MessengerFactory;
@@ -27,10 +29,12 @@ import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.quorum.MonState;
+import io.spirula.mon.store.EncryptedStore;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -104,7 +108,8 @@ public final class MonMain {
             String inject = options.values().get(INJECT);
             String extract = options.values().get(EXTRACT);
             if (inject != null || extract != null) {
-                try (RocksKeyValueStore store = RocksKeyValueStore.open(directory.resolve("store.db"))) {
+                try (KeyValueStore store = EncryptedStore.open(
+                        directory.resolve("store.db"), WrappingKey.of(options.config()), new SecureRandom())) {
                     if (inject != null) {
                         new MonMapFile(Path.of(inject)).inject(store, name);
                     } else {
@@ -148,13 +153,22 @@ public final class MonMain {
             throws InterruptedException {
         Config given = withInstalledRunbook(local);
         String name = given.name().id();
+        Path directory = Path.of(given.get(MON_DATA));
+        WrappingKey wrapping = WrappingKey.of(given);
+        EncryptedStore.requireKey(directory.resolve("store.db"), wrapping); // Crash reporting already writes files.
         CrashReporter crashes = program.recordCrashes(given, MON_DATA);
         if (!program.awaitRestartDelay(RESTART_DELAY_MAX)) {
             return;
         }
-        try (RocksKeyValueStore store = RocksKeyValueStore.open(Path.of(given.get(MON_DATA), "store.db"))) {
+        RandomGenerator random = new SecureRandom();
+        try (KeyValueStore disk = RocksKeyValueStore.open(directory.resolve("store.db"))) {
+            EncryptedStore found = EncryptedStore.open(disk, wrapping, random);
+            new SealedText(wrapping, random).reseal(directory.resolve("keyring"));
+            EncryptedStore store = found.rewrap(wrapping);
             Config config = MonDaemon.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
             serve(program, config, store, crashes, log, managers, started);
+        } catch (IOException e) {
+            throw new StoreFailure("cannot change the encryption of the keyring in '" + directory + "': " + e, e);
         }
         program.rethrow();
         LOG.info("mon.{} stopped", name);
@@ -191,6 +205,10 @@ public final class MonMain {
         CommitThread commits = new CommitThread(store, reactor, program::failed);
         RandomGenerator random = new SecureRandom();
 
+        Map<String, String> metadata = metadata(program.hostMetadata());
+        if (store instanceof EncryptedStore encrypted) {
+            metadata.putAll(encrypted.metadata());
+        }
         try {
             MonDaemon.Env env = new MonDaemon.Env(
                     reactor,
@@ -199,7 +217,7 @@ public final class MonMain {
                     commits,
                     messengers(reactor, random, config, program),
                     config,
-                    metadata(program.hostMetadata()),
+                    metadata,
                     (link, context) -> {
                         manager.complete(managers.on(
                                         managerReactor,

@@ -1,6 +1,9 @@
 package io.spirula.mon.daemon;
 
 import static io.spirula.common.config.ClientConf.MON_HOST;
+import static io.spirula.common.config.GlobalConf.KEY;
+import static io.spirula.common.config.GlobalConf.KEYFILE;
+import static io.spirula.common.config.GlobalConf.KEYRING;
 import static io.spirula.common.config.MonConf.MON_ELECTION_DEFAULT_STRATEGY;
 
 import io.spirula.common.auth.EntityAuth;
@@ -10,6 +13,8 @@ import io.spirula.common.config.DnsNameService;
 import io.spirula.common.config.MonHostParser;
 import io.spirula.common.daemon.BindAddressPicker;
 import io.spirula.common.daemon.DaemonCommandLine;
+import io.spirula.common.kms.SealedText;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.monclient.InitialMonitors;
@@ -21,19 +26,24 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
+import io.spirula.mon.store.EncryptedStore;
+import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Creates the store of a monitor ({@code ceph-mon --mkfs}). */
 final class MonMkfs {
@@ -70,12 +80,14 @@ final class MonMkfs {
             System.err.println("ceph-mon: generated monmap has no fsid; use '--fsid'");
             return NO_FSID;
         }
-        Keyring keyring = keyring();
-        try (RocksKeyValueStore disk = RocksKeyValueStore.create(store)) {
+        SealedText secrets = new SealedText(WrappingKey.of(options.config()), new SecureRandom());
+        Keyring there = ownKeyring(secrets);
+        Keyring keyring = keyring(there);
+        try (KeyValueStore disk = EncryptedStore.create(store, secrets.wrapping(), secrets.random())) {
             MonDaemon.makeStore(disk, map, keyring);
         }
         try {
-            keepOwnKey(keyring);
+            keepOwnKey(keyring, there, secrets);
             DirectoryFsync.sync(directory);
         } catch (IOException e) {
             throw new StoreFailure("cannot make the store in '" + directory + "' durable: " + e.getMessage(), e);
@@ -182,8 +194,21 @@ final class MonMkfs {
         return members.size() == addrs.size() ? members.indexOf(name) : -1;
     }
 
-    private Keyring keyring() {
-        Keyring keyring = options.keyring(directory.resolve("keyring").toString());
+    private Keyring ownKeyring(SealedText secrets) {
+        Path file = directory.resolve("keyring");
+        try {
+            return Files.exists(file) ? secrets.keyring(file) : Keyring.EMPTY;
+        } catch (IOException e) {
+            throw new ConfigException("can't read the key: " + e.getMessage(), e);
+        }
+    }
+
+    private Keyring keyring(Keyring there) {
+        boolean isConfigured = Stream.of(KEY, KEYFILE, KEYRING)
+                .anyMatch(option -> options.config().ifSet(option).isPresent());
+        Keyring keyring = isConfigured || there.entries().isEmpty()
+                ? options.keyring(directory.resolve("keyring").toString())
+                : there;
         keyring.requireUsable(new EntityName(EntityType.MON, ""));
         keyring.unusable().values().forEach(complaint -> System.err.println("ceph-mon: left out " + complaint));
         if (options.usesCephx() && keyring.key(new EntityName(EntityType.MON, "")) == null) {
@@ -196,18 +221,19 @@ final class MonMkfs {
      * Writes the key {@code mon.} to a keyring in the monitor's directory. Administrators and deployment tools use it
      * when {@code client.admin} is not available. Source: Monitor::extract_save_mon_key.
      */
-    private void keepOwnKey(Keyring keyring) throws IOException {
+    private void keepOwnKey(Keyring keyring, Keyring there, SealedText secrets) throws IOException {
         EntityName mon = new EntityName(EntityType.MON, "");
         EntityAuth own = keyring.find(mon);
         Path file = directory.resolve("keyring");
-        Keyring there = Files.exists(file) ? Keyring.load(file) : Keyring.EMPTY;
+
         if (own == null || own.equals(there.find(mon))) {
             return;
         }
+        String text = secrets.seal(there.requireAllUsable().with(mon, own).print());
         Path complete = directory.resolve("keyring.new");
         Files.deleteIfExists(complete);
         Files.createFile(complete, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(complete, there.requireAllUsable().with(mon, own).print());
+        Files.writeString(complete, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
         Files.move(complete, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.mon.daemon;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;
@@ -13,6 +14,7 @@ import io.spirula.mon.mdsmap.FsMapRestorer;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osdmap.OsdmapHistoryRebuilder;
 import io.spirula.mon.paxos.PersistentPaxosState;
+import io.spirula.mon.store.EncryptedStore;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
@@ -21,6 +23,7 @@ import io.spirula.mon.store.StoreTransaction;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +59,11 @@ public final class MonStoreRebuilder implements AutoCloseable {
      *
      * @throws StoreFailure if it is the store of a monitor that can run
      */
-    public static MonStoreRebuilder open(Path directory) {
+    public static MonStoreRebuilder open(Path directory, WrappingKey wrapping, RandomGenerator random) {
         Path path = directory.resolve("store.db");
         boolean exists = RocksKeyValueStore.exists(path);
-        RocksKeyValueStore store = exists ? RocksKeyValueStore.open(path) : RocksKeyValueStore.create(path);
+        EncryptedStore store =
+                exists ? EncryptedStore.open(path, wrapping, random) : EncryptedStore.create(path, wrapping, random);
         if (!exists) {
             store.apply(StoreFormat.mark().put(PREFIX, CLUSTER, Bytes.EMPTY));
         } else if (store.get(PREFIX, CLUSTER) == null) {
@@ -67,7 +71,12 @@ public final class MonStoreRebuilder implements AutoCloseable {
             throw new StoreFailure(
                     "'" + directory + "' holds a monitor's store: move it away, or name another directory");
         }
-        return new MonStoreRebuilder(store, store::close);
+        try {
+            return new MonStoreRebuilder(store.rewrap(wrapping), store::close);
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
     }
 
     /**

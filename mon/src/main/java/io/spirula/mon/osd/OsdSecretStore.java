@@ -57,17 +57,17 @@ public record OsdSecretStore(AuthService auth, ConfigKeyService values) {
     }
 
     /** Returns the client that may read the key of an encrypted disk. */
-public static EntityName lockbox(Uuid uuid) {
+    public static EntityName lockbox(Uuid uuid) {
         return EntityName.client("osd-lockbox." + uuid);
     }
 
     /** Returns the capabilities of {@link #lockbox}. */
-public static Map<String, String> lockboxCaps(Uuid uuid) {
-return Map.of("mon", "allow command \"config-key get\" with key=\"" + dmcrypt(uuid) + "\"");
-}
+    public static Map<String, String> lockboxCaps(Uuid uuid) {
+        return Map.of("mon", "allow command \"config-key get\" with key=\"" + dmcrypt(uuid) + "\"");
+    }
 
-/** Returns the config-key entry with the key of an encrypted disk. */
-public static String dmcrypt(Uuid uuid) {
+    /** Returns the config-key entry with the key of an encrypted disk. */
+    public static String dmcrypt(Uuid uuid) {
         return "dm-crypt/osd/" + uuid + "/luks";
     }
 
@@ -101,7 +101,7 @@ public static String dmcrypt(Uuid uuid) {
         }
         if (!given.dmcrypt.isEmpty()) {
             auth.put(lockbox(uuid), new EntityAuth(given.lockbox, lockboxCaps(uuid)));
-values.put(dmcrypt(uuid), given.dmcrypt);
+            values.put(dmcrypt(uuid), given.dmcrypt);
         }
     }
 

@@ -37,6 +37,14 @@ public interface KeyValueStore extends AutoCloseable {
         return null;
     }
 
+    /** Removes overwritten and erased values from the store's files. */
+    default void compact() {}
+
+    /** Returns the contents of a backup file, encrypted if this store is. */
+    default Bytes sealBackup(Bytes plain) {
+        return plain;
+    }
+
     @Override
     void close();
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ChecksumType;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
@@ -61,7 +62,7 @@ public final class RocksKeyValueStore implements KeyValueStore {
     }
 
     /**
-     * Opens an existing monitor store.
+     * Opens an existing monitor store, and decrypts nothing: see {@link EncryptedStore}.
      *
      * @throws StoreFailure with a one-line message if the store is missing, locked or damaged
      */
@@ -272,6 +273,32 @@ public final class RocksKeyValueStore implements KeyValueStore {
             throw failure(where, e);
         } catch (IOException e) {
             throw unmarked(where, e);
+        }
+    }
+
+    @Override
+    public void compact() {
+        try (CompactRangeOptions all = new CompactRangeOptions()) {
+            // This also flushes the memtable, which makes the write-ahead log obsolete.
+            all.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce);
+            db.compactRange(db.getDefaultColumnFamily(), null, null, all);
+        } catch (RocksDBException e) {
+            throw failure(where, e);
+        }
+    }
+
+    /** Reads a value without changing any file. Returns null also if the store cannot be read. */
+    static @Nullable Bytes peek(Path directory, String prefix, String name) {
+        if (!Files.isRegularFile(directory.resolve("CURRENT")) || RocksManifestCheck.damage(directory) != null) {
+            return null;
+        }
+        RocksDB.loadLibrary();
+        try (Options options = new Options().setMaxFileOpeningThreads(1);
+                RocksDB db = RocksDB.openReadOnly(options, directory.toString())) {
+            byte[] value = db.get(key(prefix, name));
+            return value == null ? null : Bytes.wrap(value);
+        } catch (RocksDBException e) {
+            return null; // Opening the store repairs or reports it.
         }
     }
 

@@ -12,8 +12,11 @@ public final class StoreFormat {
      */
     public static final long VERSION = 1;
 
-    private static final String PREFIX = "spirula_mon_store";
-    private static final String KEY = "format";
+    /** The format of an {@link EncryptedStore} that has a key. Its decrypted values have {@link #VERSION}. */
+    static final long ENCRYPTED = 2;
+
+    static final String PREFIX = "spirula_mon_store";
+    static final String KEY = "format";
 
     private StoreFormat() {}
 
@@ -40,7 +43,7 @@ public final class StoreFormat {
         } catch (MalformedInput e) {
             throw new StoreFailure("the store at '" + where + "' is damaged: its format mark is unreadable", e);
         }
-        if (version != VERSION) {
+        if (version != (EncryptedStore.hasHeader(store) ? ENCRYPTED : VERSION)) {
             throw new StoreFailure("the store at '" + where + "' has format " + version + ", this program understands "
                     + VERSION + ": use the program that wrote it");
         }

@@ -5,6 +5,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -24,14 +26,45 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
     static BlockDevice under(Path directory) {
         try {
             Path data = directory.resolve("store/block"); // may be a link to a device, or to a file elsewhere
-            Path file = Files.exists(data) ? data : directory;
-            boolean isDevice =
-                    Files.readAttributes(file, BasicFileAttributes.class).isOther();
-            long number = (Long) Files.getAttribute(file, isDevice ? "unix:rdev" : "unix:dev");
-            return of(DEVICES.resolve(major(number) + ":" + minor(number)));
+            return of(entry(Files.exists(data) ? data : directory));
         } catch (IOException | UnsupportedOperationException e) {
             return UNKNOWN;
         }
+    }
+
+    private static Path entry(Path file) throws IOException {
+        boolean isDevice = Files.readAttributes(file, BasicFileAttributes.class).isOther();
+        long number = (Long) Files.getAttribute(file, isDevice ? "unix:rdev" : "unix:dev");
+        return DEVICES.resolve(major(number) + ":" + minor(number));
+    }
+
+    /** Returns the names of the dm-crypt volumes under a file, or none unless they are known to hold all of it. */
+    static List<String> cryptVolumesUnder(Path file) {
+        try {
+            return cryptVolumes(entry(file));
+        } catch (IOException | UnsupportedOperationException e) {
+            return List.of();
+        }
+    }
+
+    /** Works like {@link #cryptVolumesUnder} for a device's directory below /sys. */
+    static List<String> cryptVolumes(Path entry) throws IOException {
+        Path device = wholeDisk(entry);
+        Path uuid = device.resolve("dm/uuid");
+        if (Files.exists(uuid) && Files.readString(uuid).matches("(?s)CRYPT-(LUKS|PLAIN).*")) {
+            return List.of(Files.readString(device.resolve("dm/name")).strip());
+        }
+        List<String> all = new ArrayList<>();
+        try (DirectoryStream<Path> below = Files.newDirectoryStream(device.resolve("slaves"))) {
+            for (Path part : below) {
+                List<String> volumes = cryptVolumes(part);
+                if (volumes.isEmpty()) {
+                    return volumes;
+                }
+                all.addAll(volumes);
+            }
+        }
+        return all;
     }
 
     /** Returns the major number, by glibc's encoding of device numbers. */

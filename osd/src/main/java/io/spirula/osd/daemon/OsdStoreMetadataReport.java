@@ -6,6 +6,7 @@ import static io.spirula.common.config.OsdConf.BLUESTORE_BLOCK_PATH;
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
+import io.spirula.common.kms.EncryptionAtRest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,16 @@ final class OsdStoreMetadataReport {
             metadata.put("bluefs_dedicated_db", "1");
             metadata.put("bluefs_db_devices", String.join(",", fast.disks()));
             metadata.put("journal_rotational", fast.rotational() ? "1" : "0");
+        }
+        List<List<String>> volumes = Stream.of(
+                        directory, directory.resolve("store"), directory.resolve("store/block"), database)
+                .filter(Files::exists)
+                .map(BlockDevice::cryptVolumesUnder)
+                .toList();
+        String names = volumes.stream().flatMap(List::stream).distinct().collect(Collectors.joining(","));
+        if (!names.isEmpty()) {
+            metadata.put(EncryptionAtRest.VOLUMES, names);
+            metadata.put(EncryptionAtRest.ENCRYPTED, volumes.contains(List.of()) ? "0" : "1");
         }
         for (String name : WRITTEN) {
             try {

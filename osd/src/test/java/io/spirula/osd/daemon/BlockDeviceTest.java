@@ -73,4 +73,16 @@ class BlockDeviceTest {
         assertThat(BlockDevice.major(0x493103e0L)).isEqualTo(259);
         assertThat(BlockDevice.minor(0x493103e0L)).isEqualTo(300_000);
     }
+
+    @Test
+    void aVolumeIsEncryptedOnlyIfAllDevicesBelowItAre() throws IOException {
+        Path volume = sys.resolve("dm-9");
+        Path crypt = Files.createDirectories(volume.resolve("slaves/dm-8/dm"));
+        Files.writeString(crypt.resolve("uuid"), "CRYPT-LUKS2-5e0c-disk1\n");
+        Files.writeString(crypt.resolve("name"), "disk1\n");
+        assertThat(BlockDevice.cryptVolumes(volume)).containsExactly("disk1");
+
+        Files.createDirectories(volume.resolve("slaves/sdz/slaves"));
+        assertThat(BlockDevice.cryptVolumes(volume)).isEmpty();
+    }
 }

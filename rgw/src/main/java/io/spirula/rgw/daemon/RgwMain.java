@@ -28,6 +28,7 @@ import io.spirula.common.daemon.DaemonMainRunner;
 import io.spirula.common.daemon.DaemonOwner;
 import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.encoding.DataBufferPool;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
@@ -124,7 +125,7 @@ public final class RgwMain {
      *
      * @param console the URL of its own console, if it has one
      * @param key the first user's key, if this gateway manages that user
-     * @param isKeyNew whether this start has generated the key
+     * @param isKeyNew whether this start has generated the key, and may print it because there is no wrapping key
      */
     public record Started(
             List<String> urls, @Nullable String console, User.@Nullable AccessKey key, boolean isKeyNew) {}
@@ -415,7 +416,11 @@ public final class RgwMain {
             warnOfWeakSettings(key);
             LOG.info("reactors: {}, connection limit: {}", all.size(), gateway.maxConnections());
             LOG.info("serving S3 on {}", String.join(" ", urls));
-            started.accept(new Started(urls, console, key, generates));
+            boolean hidesKey = generates && !WrappingKey.of(config).isNone();
+            if (hidesKey) {
+                LOG.warn("no log gets the root's new secret key: 'radosgw-admin user info --uid admin' shows it");
+            }
+            started.accept(new Started(urls, console, key, generates && !hidesKey));
             program.awaitStop(config, reactors.toArray(NettyReactor[]::new));
             program.rethrow();
             await(CompletableFuture.allOf().thenComposeAsync(unused -> gateway.flushUsage(), reactor), STOP_TIMEOUT);

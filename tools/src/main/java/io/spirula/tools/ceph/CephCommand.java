@@ -159,7 +159,10 @@ public final class CephCommand {
     /** Connects to the cluster. An error message begins like that of upstream Ceph. */
     private Rados connect() {
         try {
-            return ClientBootstrap.connect(options.config);
+            // The lockbox key of an encrypted disk may read its entry, and no map.
+            return options.words.indexOf("config-key") == 0
+                    ? ClientBootstrap.connectToMonitors(options.config)
+                    : ClientBootstrap.connect(options.config);
         } catch (ConfigException e) {
             TypedCommandResolver.suggestion(BuiltInCommands.ALL, options.words).ifPresent(err::println);
             throw e;

@@ -41,7 +41,7 @@ record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, Pr
     }
 
     /** Returns the config-key entries with a prefix, by the rest of their names. */
-TreeMap<String, String> values(String prefix) {
+    TreeMap<String, String> values(String prefix) {
         TreeMap<String, String> values = new TreeMap<>();
         cluster.run("config-key dump", Map.of("key", prefix))
                 .forEachEntry((key, value) -> values.put(key.substring(prefix.length()), value.asText()));

@@ -4,6 +4,7 @@ import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.host.setup.InitialOption;
+import io.spirula.common.kms.EncryptionAtRest;
 import io.spirula.host.setup.NewCluster;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -16,11 +17,27 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that create the cluster, and add and remove hosts. */
-record HostCommands(Deployment deployment) {
+/**
+ * The commands that create the cluster, and add and remove hosts.
+ *
+ * @param wrappingKey the option {@code wrapping_key} of a new monitor; empty for none
+ */
+record HostCommands(Deployment deployment, String wrappingKey) {
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration DRAIN = Duration.ofDays(7);
     private static final int MONITORS = 3;
+    private static final String KEY_SOURCE = "none|file:/[\\w/.@+:-]+|(credential|vault):[\\w.-]+";
+
+    HostCommands {
+        if (!wrappingKey.isEmpty()
+                && !Stream.of(wrappingKey.split(", *", -1)).allMatch(one -> one.matches(KEY_SOURCE))) {
+            throw new DeployException("--wrapping-key needs file:/ABSOLUTE/PATH, credential:NAME, vault:KEY or none");
+        }
+    }
+
+    HostCommands(Deployment deployment) {
+        this(deployment, "");
+    }
 
     /** Creates a cluster with one monitor, on this host. Completes an interrupted run. */
     void bootstrap(Host local, String address) {
@@ -29,7 +46,7 @@ record HostCommands(Deployment deployment) {
                 local,
                 name,
                 "create the first monitor",
-                firstMonitor(name, address, new SecureRandom(), Instant.now()));
+                firstMonitor(name, address, wrappingKey, new SecureRandom(), Instant.now()));
         deployment.retry("the monitor answers", START, () -> {
             if (!deployment
                     .inventory()
@@ -44,13 +61,13 @@ record HostCommands(Deployment deployment) {
     }
 
     /** Returns the script that creates the first monitor, with new keys. */
-    static String firstMonitor(String name, String address, SecureRandom random, Instant now) {
+    static String firstMonitor(String name, String address, String wrappingKey, SecureRandom random, Instant now) {
         NewCluster cluster = NewCluster.generate(List.of(), random, now);
         String conf = "[global]\n\tfsid = " + cluster.fsid() + "\n\tmon_host = "
                 + (address.contains(":") ? "[" + address + "]" : address);
         String adminKeyring = cluster.adminKeyring().print().strip();
         return HostScript.CREATE_FIRST_MONITOR.with(
-                name, address, conf, adminKeyring, cluster.keyring().print().strip());
+                name, address, conf, adminKeyring, cluster.keyring().print().strip(), wrappingKey);
     }
 
     /** Returns the numeric IP address for a host's address or name. */
@@ -129,13 +146,18 @@ record HostCommands(Deployment deployment) {
     }
 
     private void addMonitor(Host host, String name, String address) {
+        if (wrappingKey.isEmpty()
+                && !deployment.monitors().contains(name)
+                && deployment.cluster().run("mon metadata").findValue(EncryptionAtRest.STORE_KEY) != null) {
+            throw new DeployException("other monitors encrypt their stores: give --wrapping-key, which may be 'none'");
+        }
         String admin = keyring("client.admin");
         deployment.run(host, name, "write the administrator's key", HostScript.WRITE_ADMIN_KEYRING.with(admin));
         deployment.run(
                 host,
                 name,
                 "start a monitor",
-                HostScript.START_MONITOR.with(name, address, admin + "\n" + keyring("mon.")));
+                HostScript.START_MONITOR.with(name, address, admin + "\n" + keyring("mon."), wrappingKey));
         deployment.await(
                 "mon." + name + " is in the quorum",
                 START,
@@ -197,9 +219,9 @@ record HostCommands(Deployment deployment) {
             removeMds(host, name);
         }
         osds.forEach(osd -> new OsdCommands(deployment).retire(host, name, osd, "osd purge"));
-if (host != null) {
-deployment.run(host, name, "release the disks", HostScript.CLOSE_VOLUMES.with("all"));
-}
+        if (host != null) {
+            deployment.run(host, name, "release the disks", HostScript.CLOSE_VOLUMES.with("all"));
+        }
         if (deployment.monitors().contains(name)) {
             deployment.cluster().run("mon ok-to-rm", Map.of("id", name));
             deployment.cluster().run("mon rm", Map.of("name", name));

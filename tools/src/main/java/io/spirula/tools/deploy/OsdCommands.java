@@ -1,7 +1,7 @@
 package io.spirula.tools.deploy;
 
-import io.spirula.common.types.Uuid;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.types.Uuid;
 import io.spirula.host.setup.NewOsd;
 import java.time.Duration;
 import java.util.List;
@@ -19,18 +19,20 @@ record OsdCommands(Deployment deployment) {
     private static final Duration REPORTS = Duration.ofSeconds(15);
 
     /** Encrypts and unlocks the disks of a layout, and returns the layout within them. */
-OsdLayout encrypt(String name, OsdLayout layout) {
-return new EncryptedDisks(deployment, deployment.host(name), name).open(layout);
-}
+    OsdLayout encrypt(String name, OsdLayout layout) {
+        return new EncryptedDisks(deployment, deployment.host(name), name).open(layout);
+    }
 
-/** Throws a {@link DeployException} if the monitors have a key for an OSD's disk. */
-void requireUnencrypted(String id) {
-if (EncryptedDisks.storedKey(deployment, Uuid.parse(entry(id).path("uuid").asText())).isPresent()) {
-throw new DeployException("osd." + id + " is encrypted: give --dmcrypt, or --no-dmcrypt for a plain disk");
-}
-}
+    /** Throws a {@link DeployException} if the monitors have a key for an OSD's disk. */
+    void requireUnencrypted(String id) {
+        if (EncryptedDisks.storedKey(
+                        deployment, Uuid.parse(entry(id).path("uuid").asText()))
+                .isPresent()) {
+            throw new DeployException("osd." + id + " is encrypted: give --dmcrypt, or --no-dmcrypt for a plain disk");
+        }
+    }
 
-/** Adds an OSD on a disk or in a directory, or completes an interrupted run. */
+    /** Adds an OSD on a disk or in a directory, or completes an interrupted run. */
     void add(String name, OsdLayout layout) {
         Host host = deployment.host(name);
         String uuid = prepare(host, name, layout);
@@ -88,7 +90,7 @@ throw new DeployException("osd." + id + " is encrypted: give --dmcrypt, or --no-
             deployment.retry("osd." + id + " can be replaced", REPORTS, () -> requireUnneeded(id));
             deployment.cluster().run("osd ok-to-stop", Map.of("ids", List.of(id)));
             retire(host, name, id, "osd destroy");
-deployment.run(host, name, "release the old disk", HostScript.CLOSE_VOLUMES.with(id));
+            deployment.run(host, name, "release the old disk", HostScript.CLOSE_VOLUMES.with(id));
         }
         start(host, name, layout, uuid, Integer.parseInt(id));
     }

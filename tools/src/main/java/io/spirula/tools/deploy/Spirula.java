@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -73,16 +74,33 @@ public final class Spirula {
     }
 
     @Command(description = "Create a cluster. This host gets the first monitor.", footer = "spirula bootstrap 10.0.0.1")
-    void bootstrap(@Parameters(paramLabel = "ADDRESS", description = "This host's address.") String address) {
-        new HostCommands(deployment).bootstrap(local, HostCommands.numeric(address));
+    void bootstrap(
+            @Parameters(paramLabel = "ADDRESS", description = "This host's address.") String address,
+            @Option(
+                            names = "--wrapping-key",
+                            paramLabel = "KEY",
+                            description = "Encrypt the monitor's store: file:PATH or credential:NAME.")
+                    @Nullable
+                    String wrappingKey) {
+        new HostCommands(deployment, Objects.requireNonNullElse(wrappingKey, ""))
+                .bootstrap(local, HostCommands.numeric(address));
     }
 
     @Command(name = "add-host", description = "Add a host to the cluster.", footer = "spirula add-host 10.0.0.2")
     void addHost(
             @Parameters(paramLabel = "ADDRESS", description = "The host's address.") String address,
             @Option(names = "--monitor", description = "Add a monitor. The first three hosts get one in any case.")
-                    boolean wantsMonitor) {
-        new HostCommands(deployment).add(HostCommands.numeric(address), wantsMonitor);
+                    boolean wantsMonitor,
+            @Option(
+                            names = "--wrapping-key",
+                            paramLabel = "KEY",
+                            description = "The key of the monitor's store (default: as in this host's ceph.conf).")
+                    @Nullable
+                    String wrappingKey) {
+        String key = wrappingKey != null
+                ? wrappingKey
+                : local.run(HostScript.PROBE_WRAPPING_KEY.with()).out();
+        new HostCommands(deployment, key).add(HostCommands.numeric(address), wantsMonitor);
     }
 
     @Command(
@@ -100,16 +118,16 @@ public final class Spirula {
             @Mixin LayoutOptions layout) {
         OsdCommands osds = new OsdCommands(deployment);
         for (OsdLayout one : paths.stream().map(layout::with).toList()) {
-osds.add(host, layout.isEncrypted ? osds.encrypt(host, one) : one);
-}
-remindOfBackup(layout);
-}
+            osds.add(host, layout.isEncrypted ? osds.encrypt(host, one) : one);
+        }
+        remindOfBackup(layout);
+    }
 
-private void remindOfBackup(LayoutOptions layout) {
-if (layout.isEncrypted) {
-deployment.out().println("Only the monitors have the keys: run 'ceph-monstore-tool FILE backup' now.");
-}
-}
+    private void remindOfBackup(LayoutOptions layout) {
+        if (layout.isEncrypted) {
+            deployment.out().println("Only the monitors have the keys: run 'ceph-monstore-tool FILE backup' now.");
+        }
+    }
 
     @Command(
             name = "replace-osd",
@@ -118,22 +136,23 @@ deployment.out().println("Only the monitors have the keys: run 'ceph-monstore-to
     void replaceOsd(
             @Parameters(paramLabel = "ID", description = "The OSD's number.") String id,
             @Parameters(paramLabel = "DEVICE|DIR", description = "An empty disk or directory.") String path,
-@Option(names = "--no-dmcrypt", description = "Give an encrypted OSD a disk without encryption.") boolean endsEncryption,
-@Mixin LayoutOptions layout) {
+            @Option(names = "--no-dmcrypt", description = "Give an encrypted OSD a disk without encryption.")
+                    boolean endsEncryption,
+            @Mixin LayoutOptions layout) {
         if (!id.matches("(osd\\.)?[0-9]{1,9}")) {
             throw new DeployException(id + " is not the number of an OSD");
         }
         if (endsEncryption && layout.isEncrypted) {
-throw new DeployException("give either --dmcrypt or --no-dmcrypt");
-}
-String number = id.replace("osd.", "");
-OsdCommands osds = new OsdCommands(deployment);
-OsdLayout disks = layout.with(path);
-if (!endsEncryption && !layout.isEncrypted) {
-osds.requireUnencrypted(number);
-}
-osds.replace(number, layout.isEncrypted ? osds.encrypt(osds.hostOf(number), disks) : disks);
-remindOfBackup(layout);
+            throw new DeployException("give either --dmcrypt or --no-dmcrypt");
+        }
+        String number = id.replace("osd.", "");
+        OsdCommands osds = new OsdCommands(deployment);
+        OsdLayout disks = layout.with(path);
+        if (!endsEncryption && !layout.isEncrypted) {
+            osds.requireUnencrypted(number);
+        }
+        osds.replace(number, layout.isEncrypted ? osds.encrypt(osds.hostOf(number), disks) : disks);
+        remindOfBackup(layout);
     }
 
     @Command(
@@ -208,7 +227,7 @@ remindOfBackup(layout);
         new OlderDefaults(deployment.cluster())
                 .warnings()
                 .forEach(text -> deployment.out().println("warning: " + text));
-        return code;
+        return Math.max(code, new EncryptionDiagnosis(deployment).print());
     }
 
     /** The options that choose an OSD's layout. Their names are those of ceph-volume. */
@@ -216,8 +235,8 @@ remindOfBackup(layout);
         @Option(names = "--raw", description = "Store the data on the disk without a file system. Needs --block.db.")
         boolean isRaw;
 
-@Option(names = "--dmcrypt", description = "Encrypt the disks with LUKS2. The monitors keep the keys.")
-boolean isEncrypted;
+        @Option(names = "--dmcrypt", description = "Encrypt the disks with LUKS2. The monitors keep the keys.")
+        boolean isEncrypted;
 
         @Option(
                 names = {"--block.db", "--db-devices"},

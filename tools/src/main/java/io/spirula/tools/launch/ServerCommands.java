@@ -15,6 +15,7 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.host.ClusterRecovery;
+import io.spirula.host.HostSecrets;
 import io.spirula.host.JoinToken;
 import io.spirula.host.LayoutChange;
 import io.spirula.host.ReplacementRequest;
@@ -43,6 +44,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -72,6 +74,27 @@ public final class ServerCommands {
                 throw new UncheckedIOException(DiskSet.describe(e), e);
             }
         });
+    }
+
+    /** The options of the commands that run daemons. */
+    static final class DaemonOptions {
+        @Option(
+                names = {"-c", "--conf"},
+                paramLabel = "FILE",
+                description = "A ceph.conf with further options for the daemons.")
+        @Nullable
+        Path conf;
+
+        @Option(
+                names = "--wrapping-key",
+                paramLabel = "KEY",
+                description = "Encrypt the keys on the disks: file:PATH, credential:NAME or vault:KEY.")
+        @Nullable
+        String wrappingKey;
+
+        HostSecrets secrets() {
+            return new HostSecrets(wrappingKey, conf == null ? CephConf.EMPTY : CephConf.load(conf));
+        }
     }
 
     /** The command {@code spirula server}. */
@@ -167,12 +190,8 @@ public final class ServerCommands {
         @Option(names = "--no-gateway", description = "Serve no S3 from this process.")
         boolean lacksGateway;
 
-        @Option(
-                names = {"-c", "--conf"},
-                paramLabel = "FILE",
-                description = "A ceph.conf with further options for the daemons.")
-        @Nullable
-        Path conf;
+        @Mixin
+        DaemonOptions daemons = new DaemonOptions();
 
         @Option(names = "--verbose", description = "Also log the daemons' ordinary events.")
         boolean isVerbose;
@@ -223,6 +242,7 @@ public final class ServerCommands {
                         + " give another endpoint=ADDRESS:PORT instead");
             }
             String plain = "port=" + Objects.requireNonNullElse(port, ServerOptions.DEFAULT_PORT);
+            HostSecrets secrets = daemons.secrets();
             return new ServerOptions(
                     directories,
                     frontends == null ? plain : port == null ? frontends : plain + " " + frontends,
@@ -234,7 +254,8 @@ public final class ServerCommands {
                     ifEmpty.equals("create"),
                     !lacksGateway,
                     given != null ? given : RootKey.in(environment),
-                    withEncryption(conf == null ? CephConf.EMPTY : CephConf.load(conf)));
+                    withEncryption(secrets.conf()),
+                    secrets);
         }
     }
 
@@ -338,12 +359,16 @@ public final class ServerCommands {
                 description = "Accept disks that may be outdated, and give all others up for good.")
         boolean isForced;
 
+        @Mixin
+        DaemonOptions daemons = new DaemonOptions();
+
         @Override
         public Integer call() {
+            HostSecrets secrets = daemons.secrets();
             return launch(
-                    CephConf.EMPTY,
+                    secrets.conf(),
                     false,
-                    (process, log) -> ClusterRecovery.run(process, directories, isForced, log, System.out));
+                    (process, log) -> ClusterRecovery.run(process, directories, isForced, secrets, log, System.out));
         }
     }
 }

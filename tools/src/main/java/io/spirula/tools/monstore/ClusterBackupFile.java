@@ -7,6 +7,8 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Futures;
+import io.spirula.common.kms.SealingKey;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.store.DirectoryFsync;
 import io.spirula.librados.ClientBootstrap;
@@ -29,13 +31,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The backup of a whole cluster's metadata. The file has a line of text, the answer of {@code mon backup}, the records
- * of the S3 gateway, and the SHA-256 of all that. The answer of {@code mon backup} alone is accepted, too.
+ * of the S3 gateway, and the SHA-256 of all that. The answer of {@code mon backup} alone is accepted, too. Either may
+ * be encrypted as a whole, by {@link SealingKey#sealFile}.
  *
  * @param gateway null if the cluster has no gateway, or if only the monitors were asked
  */
@@ -43,6 +47,7 @@ public record ClusterBackupFile(
         MonStoreBackup monitors, @Nullable GatewayMetadataBackup gateway) {
     private static final Bytes MAGIC = Bytes.of("spirula cluster backup\n");
     private static final int DIGEST_BYTES = 32;
+    private static final int START_BYTES = 32;
     private static final int BYTES_MAX = 1 << 30;
 
     /**
@@ -51,7 +56,7 @@ public record ClusterBackupFile(
      * @throws ConfigException if the monitors refuse it, or the gateway's records cannot be read
      * @throws RadosException if the cluster cannot be reached
      */
-    static ClusterBackupFile take(Config config) {
+    static ClusterBackupFile take(Config config, WrappingKey wrapping) {
         try (NettyReactor reactor = NettyReactor.start("backup")) {
             RadosEnvironment environment = RadosEnvironment.on(reactor);
             try (Rados rados = ClientBootstrap.connect(config, environment)) {
@@ -61,7 +66,8 @@ public record ClusterBackupFile(
                 }
                 boolean hasGateway = ClusterAccess.latestOsdMap(rados).poolId(GatewayPools.META) >= 0;
                 return new ClusterBackupFile(
-                        MonStoreBackup.decode(answer.output()), hasGateway ? take(rados, environment) : null);
+                        MonStoreBackup.decode(SealingKey.openFile(wrapping, answer.output(), "the monitors' backup")),
+                        hasGateway ? take(rados, environment) : null);
             }
         }
     }
@@ -84,7 +90,7 @@ public record ClusterBackupFile(
     }
 
     /** Writes the backup to a file, atomically and readable only by its owner. */
-    void write(Path file) throws IOException {
+    void write(Path file, WrappingKey wrapping) throws IOException {
         Encoder out = new Encoder().raw(MAGIC).bytes(monitors.encode()).bool(gateway != null);
         if (gateway != null) {
             out.put(GatewayMetadataBackup.CODEC, gateway);
@@ -94,7 +100,9 @@ public record ClusterBackupFile(
         Path partial = Files.createTempFile(directory, "backup", ".partial");
         try {
             Bytes whole = Bytes.concat(List.of(body, ChecksumAlgorithm.SHA256.of(body)));
-            Files.write(partial, whole.toArray(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            SecureRandom random = new SecureRandom();
+            Bytes sealed = SealingKey.generate(wrapping, random).sealFile(whole, random);
+            Files.write(partial, sealed.toArray(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             DirectoryFsync.sync(directory);
         } finally {
@@ -105,18 +113,18 @@ public record ClusterBackupFile(
     /**
      * Reads a backup file.
      *
-     * @throws ConfigException if the file is missing, damaged or not a backup
+     * @throws ConfigException if the file is missing, damaged or not a backup, or needs another wrapping key
      */
-    public static ClusterBackupFile read(Path file) throws IOException {
+    public static ClusterBackupFile read(Path file, WrappingKey wrapping) throws IOException {
         if (!Files.isRegularFile(file)) {
             throw new ConfigException("there is no file " + file);
         }
         try (InputStream in = Files.newInputStream(file)) {
-            Bytes start = Bytes.wrap(in.readNBytes(MAGIC.size()));
-            boolean isWhole = start.equals(MAGIC);
-            Bytes all = Bytes.concat(
-                    List.of(start, Bytes.wrap(in.readNBytes(isWhole ? BYTES_MAX : MonStoreBackup.BYTES_MAX))));
-            return isWhole ? decode(all) : new ClusterBackupFile(MonStoreBackup.decode(all), null);
+            Bytes start = Bytes.wrap(in.readNBytes(START_BYTES));
+            int most = start.startsWith(MAGIC) || SealingKey.isSealed(start) ? BYTES_MAX : MonStoreBackup.BYTES_MAX;
+            Bytes all = SealingKey.openFile(
+                    wrapping, Bytes.concat(List.of(start, Bytes.wrap(in.readNBytes(most)))), file.toString());
+            return all.startsWith(MAGIC) ? decode(all) : new ClusterBackupFile(MonStoreBackup.decode(all), null);
         } catch (MalformedInput e) {
             throw new ConfigException(file + " " + e.getMessage());
         }

@@ -9,12 +9,18 @@ import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHostParser;
+import io.spirula.common.daemon.DaemonCommandLine;
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.kms.SealedText;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Uuid;
 import io.spirula.librados.RadosException;
+import io.spirula.mon.daemon.MonBackupRestorer;
 import io.spirula.mon.daemon.MonStoreRebuilder;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
@@ -25,6 +31,7 @@ import io.spirula.tools.cli.HelpHandler;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +47,11 @@ public final class MonstoreTool {
     private static final HelpHandler HELP = new HelpHandler("ceph-monstore-tool", MonstoreTool.class);
 
     private final Config config;
+    private final SealedText secrets;
     private final PrintStream out;
 
-    private MonstoreTool(Config config, PrintStream out) {
+    private MonstoreTool(Config config, WrappingKey wrapping, PrintStream out) {
+        secrets = new SealedText(wrapping, new SecureRandom());
         this.config = config;
         this.out = out;
     }
@@ -77,7 +86,8 @@ public final class MonstoreTool {
             }
             Path store = Path.of(words.removeFirst());
             HELP.refuseTypo(words.getFirst());
-            return new MonstoreTool(common.config(), out).run(store, words.removeFirst(), words, err);
+            return new MonstoreTool(common.config(), wrappingKey(common.config(), environment), out)
+                    .run(store, words.removeFirst(), words, err);
         } catch (CommandFailed e) {
             return e.report(err);
         } catch (ConfigException | RadosException | StoreFailure | MalformedInput e) {
@@ -89,6 +99,14 @@ public final class MonstoreTool {
         }
     }
 
+    /** Returns the program's own wrapping key, or else the one that the configuration gives to monitors. */
+    private static WrappingKey wrappingKey(Config config, Map<String, String> environment) {
+        WrappingKey own = WrappingKey.of(config, environment);
+        return own == WrappingKey.NONE
+                ? WrappingKey.of(config.as(new EntityName(EntityType.MON, "")), environment)
+                : own;
+    }
+
     private int run(Path directory, String command, List<String> words, PrintStream err) throws IOException {
         switch (command) {
             case "dump-keys" -> dumpKeys(directory);
@@ -97,17 +115,33 @@ public final class MonstoreTool {
                 if (!words.isEmpty()) {
                     throw new ConfigException("unrecognised option '" + words.getFirst() + "'");
                 }
-                ClusterBackupFile backup = ClusterBackupFile.take(config);
-                backup.write(directory);
-                out.println("wrote the " + backup);
+                ClusterBackupFile backup = ClusterBackupFile.take(config, secrets.wrapping());
+                backup.write(directory, secrets.wrapping());
+                out.println("wrote the " + (secrets.wrapping().isNone() ? "" : "encrypted ") + backup);
             }
-            case "check-backup" -> out.println("intact " + ClusterBackupFile.read(directory));
+            case "check-backup" -> out.println("intact " + ClusterBackupFile.read(directory, secrets.wrapping()));
+            case "dmcrypt-key" -> printDiskKey(directory, words);
+            case "decrypt" -> out.print(secrets.read(directory));
             case "restore" -> {
-                return new RestoreCommand(words).run(directory, out, err);
+                return new RestoreCommand(words, secrets).run(directory, out, err);
             }
             default -> throw new ConfigException("Unrecognized command: " + command);
         }
         return 0;
+    }
+
+    private void printDiskKey(Path file, List<String> words) throws IOException {
+        Uuid uuid = words.size() == 1 ? DaemonCommandLine.uuid("the disk's uuid", words.getFirst()) : null;
+        if (uuid == null) {
+            throw new ConfigException("dmcrypt-key needs the uuid of an encrypted disk");
+        }
+        Bytes key = new MonBackupRestorer(
+                        ClusterBackupFile.read(file, secrets.wrapping()).monitors())
+                .diskKey(uuid);
+        if (key == null) {
+            throw new ConfigException(file + " has no key for the disk " + uuid + ": use a backup from its lifetime");
+        }
+        out.print(key.utf8());
     }
 
     private void dumpKeys(Path directory) {
@@ -141,7 +175,7 @@ public final class MonstoreTool {
                 : Keyring.load(options.keyring).requireAllUsable();
         check(keyring);
         List<MonInfo> monitors = monitors(options.ids);
-        try (MonStoreRebuilder store = MonStoreRebuilder.open(directory)) {
+        try (MonStoreRebuilder store = MonStoreRebuilder.open(directory, secrets.wrapping(), secrets.random())) {
             int epoch = store.finish(monitors, keyring, Instant.now());
             out.println("rebuilt the store: OSD map " + epoch + ", "
                     + keyring.entries().size() + " keys, monitors "

@@ -3,6 +3,7 @@ package io.spirula.tools.monstore;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHostParser;
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.store.DirectoryFsync;
@@ -55,6 +56,7 @@ final class RestoreCommand {
 
     private final Set<Integer> lost = new TreeSet<>();
     private final Keyring keys;
+    private final SealedText secrets;
 
     /**
      * Reads the command's arguments.
@@ -62,7 +64,8 @@ final class RestoreCommand {
      * @throws CommandFailed if their syntax is wrong
      * @throws ConfigException if a value is wrong
      */
-    RestoreCommand(List<String> words) throws IOException {
+    RestoreCommand(List<String> words, SealedText secrets) throws IOException {
+        this.secrets = secrets;
         new CephStyleParser(this).parse(words);
         CephStyleParser.refuseOptions(files);
         for (String list : lostLists) {
@@ -80,8 +83,8 @@ final class RestoreCommand {
 
     /** Runs the command and returns its exit code. */
     int run(Path directory, PrintStream out, PrintStream err) throws IOException {
-        MonStoreBackup backup =
-                ClusterBackupFile.read(Path.of(files.getFirst())).monitors();
+        MonStoreBackup backup = ClusterBackupFile.read(Path.of(files.getFirst()), secrets.wrapping())
+                .monitors();
         MonBackupRestorer restoration = new MonBackupRestorer(backup);
         MonInfo monitor = monitor(restoration.monitors());
         if (files.size() == 1 && !RocksKeyValueStore.exists(directory.resolve("store.db"))) {
@@ -94,20 +97,21 @@ final class RestoreCommand {
         for (String osd : files.subList(1, files.size())) {
             List<String> collect =
                     List.of("--data-path", osd, "--op", "update-mon-db", "--mon-store-path", directory.toString());
-            if (ObjectstoreTool.run(collect, InputStream.nullInputStream(), out, err) != 0) {
+            if (ObjectstoreTool.run(collect, _ -> secrets.wrapping(), InputStream.nullInputStream(), out, err) != 0) {
                 return 1;
             }
         }
         MonBackupRestorer.Result result;
         List<String> missing;
-        try (MonStoreRebuilder store = MonStoreRebuilder.open(directory)) {
+        try (MonStoreRebuilder store = MonStoreRebuilder.open(directory, secrets.wrapping(), secrets.random())) {
             result = restoration.into(store, monitor, keys, lost, Instant.now());
             missing = store.missingFileSystems();
         }
         Path keyring = directory.resolve("keyring");
         Files.deleteIfExists(keyring);
         Files.createFile(keyring, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(keyring, result.keys().print(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        Files.writeString(
+                keyring, secrets.seal(result.keys().print()), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
         DirectoryFsync.sync(directory);
         out.println("restored the " + backup);
         out.println("mon." + monitor.name() + " at " + monitor.addrs() + " has OSD map " + result.epoch() + " and "

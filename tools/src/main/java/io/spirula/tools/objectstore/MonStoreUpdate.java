@@ -1,8 +1,8 @@
 package io.spirula.tools.objectstore;
 
 import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.types.EntityName;
 import io.spirula.mon.daemon.MonStoreRebuilder;
 import io.spirula.osd.daemon.OsdMetaStore;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Implements {@code --op update-mon-db}: adds the OSD maps and the key of an OSD to a monitor's store that is being
  * rebuilt. Source of its texts: tools/rebuild_mondb.cc.
  */
-record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
+record MonStoreUpdate(OfflineStore osd, Path data, SealedText secrets, PrintStream out) {
 
     private record EncodedOsdMaps(
             @Nullable Bytes full, @Nullable Bytes incremental) {}
@@ -25,7 +25,7 @@ record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
     void run(Path monStore) throws IOException {
         OsdMetaStore maps = osd.ask(OsdMetaStore::open);
         EntityName name = EntityName.parse("osd." + maps.superblock().whoami());
-        try (MonStoreRebuilder rebuilt = MonStoreRebuilder.open(monStore)) {
+        try (MonStoreRebuilder rebuilt = MonStoreRebuilder.open(monStore, secrets.wrapping(), secrets.random())) {
             rebuilt.cluster(maps.superblock().clusterFsid());
             addKey(rebuilt, name);
             int added = 0;
@@ -48,7 +48,7 @@ record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
             out.println("ignoring keyring (" + file + "): can't open " + file + ": (2) No such file or directory");
             return;
         }
-        EntityAuth auth = Keyring.load(file).requireUsable(name).find(name);
+        EntityAuth auth = secrets.keyring(file).requireUsable(name).find(name);
         if (auth == null) {
             throw new CommandFailed("key for " + name + " not found in keyring: " + file);
         }

@@ -1,8 +1,11 @@
 package io.spirula.tools.objectstore;
 
 import io.spirula.common.config.CommonOptions;
+import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.kms.SealedText;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.store.AtomicFile;
 import io.spirula.common.store.ProgressPrinter;
@@ -30,12 +33,15 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
@@ -107,11 +113,13 @@ public final class ObjectstoreTool {
     List<String> words = new ArrayList<>();
 
     private @Nullable CollectionId selectedPg;
+    private final Supplier<WrappingKey> wrapping;
     private final InputStream in;
     private final PrintStream out;
     private final PrintStream err;
 
-    private ObjectstoreTool(InputStream in, PrintStream out, PrintStream err) {
+    private ObjectstoreTool(Supplier<WrappingKey> wrapping, InputStream in, PrintStream out, PrintStream err) {
+        this.wrapping = wrapping;
         this.err = err;
         this.in = in;
         this.out = out;
@@ -123,17 +131,29 @@ public final class ObjectstoreTool {
 
     /** Runs the command and returns its exit code. */
     public static int run(List<String> args, InputStream in, PrintStream out, PrintStream err) {
+        return run(args, WrappingKey::of, in, out, err);
+    }
+
+    /** Runs the command with another source of the wrapping key than its own options. */
+    public static int run(
+            List<String> args,
+            Function<Config, WrappingKey> wrapping,
+            InputStream in,
+            PrintStream out,
+            PrintStream err) {
         if (HELP.answer(args, Map.of(), out)) {
             return 0;
         }
-        ObjectstoreTool tool = new ObjectstoreTool(in, out, err);
+
         try {
             if (args.isEmpty() || ToolSupport.wantsHelp(args)) {
                 out.print(HELP.table().overview());
                 return args.isEmpty() ? 1 : 0;
             }
-            tool.parse(CommonOptions.parse(args, EntityType.OSD, CommonOptions.ProgramKind.CLIENT, System.getenv())
-                    .rest());
+            CommonOptions common =
+                    CommonOptions.parse(args, EntityType.OSD, CommonOptions.ProgramKind.CLIENT, System.getenv());
+            ObjectstoreTool tool = new ObjectstoreTool(() -> wrapping.apply(common.config()), in, out, err);
+            tool.parse(common.rest());
             return tool.run();
         } catch (CommandFailed e) {
             return e.report(err);
@@ -260,7 +280,12 @@ public final class ObjectstoreTool {
             }
             case "update-mon-db" -> {
                 Path target = CommandFailed.required(monStore, "Please specify the path to monitor db to update");
-                new MonStoreUpdate(store, Objects.requireNonNull(data), out).run(target);
+                new MonStoreUpdate(
+                                store,
+                                Objects.requireNonNull(data),
+                                new SealedText(wrapping.get(), new SecureRandom()),
+                                out)
+                        .run(target);
             }
             default ->
                 throw new CommandFailed(

@@ -1,5 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
@@ -20,13 +21,14 @@ final class BackupCommands {
     }
 
     static GatewayMetadataBackup read(AdminInvocation session) {
-        return read(session.required("infile"));
+        return read(session.required("infile"), WrappingKey.of(session.config(), session.environment()));
     }
 
-    static GatewayMetadataBackup read(String file) {
+    static GatewayMetadataBackup read(String file, WrappingKey wrapping) {
         try {
             return AdminCommandFailed.found(
-                    ClusterBackupFile.read(Path.of(file)).gateway(), "ERROR: " + file + " has only the monitors' data");
+                    ClusterBackupFile.read(Path.of(file), wrapping).gateway(),
+                    "ERROR: " + file + " has only the monitors' data");
         } catch (IOException e) {
             throw new AdminCommandFailed(Errno.EIO, "ERROR: cannot read " + file + ": " + e);
         }

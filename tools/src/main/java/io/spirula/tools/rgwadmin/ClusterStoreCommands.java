@@ -1,6 +1,7 @@
 package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.store.StoreFormat;
@@ -10,9 +11,15 @@ import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The {@code radosgw-admin} commands for a store on a cluster as a whole. They work without its users and buckets. */
-record ClusterStoreCommands(RadosStore store, Runnable openGateway, AdminParameters parameters, PrintStream out) {
+record ClusterStoreCommands(
+        Supplier<WrappingKey> wrapping,
+        RadosStore store,
+        Runnable openGateway,
+        AdminParameters parameters,
+        PrintStream out) {
     static final Map<String, Consumer<ClusterStoreCommands>> ALL = Map.of(
             "upgrade status",
             ClusterStoreCommands::showFormat,
@@ -54,7 +61,7 @@ record ClusterStoreCommands(RadosStore store, Runnable openGateway, AdminParamet
 
     private void recover() {
         Optional<Bytes> key = Optional.ofNullable(parameters.get("infile")).stream()
-                .flatMap(file -> BackupCommands.read(file).entries().stream())
+                .flatMap(file -> BackupCommands.read(file, wrapping.get()).entries().stream())
                 .filter(entry -> RadosMetadataCopy.isKey(entry.row(), entry.cell()))
                 .map(GatewayMetadataBackup.Entry::value)
                 .findFirst();

@@ -11,6 +11,7 @@ import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.RgwConf;
 import io.spirula.common.config.Setting;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
@@ -157,6 +158,7 @@ public final class RadosgwAdmin {
                 openCluster(
                         common.config(),
                         (store, reactor) -> onStore.accept(new ClusterStoreCommands(
+                                () -> WrappingKey.of(common.config(), environment),
                                 store,
                                 () -> runOn(store, reactor, common.config(), _ -> {}),
                                 arguments.parameters(),

@@ -1,13 +1,15 @@
 # shellcheck shell=sh
 # Creates the first monitor, the host's ceph.conf and the keyring of client.admin. An interrupted run leaves nothing
 # that is in use, so the next run starts over.
-# Arguments: the monitor's name and address, and the texts of ceph.conf, the admin keyring and the initial keyring.
+# Arguments: the monitor's name and address; the texts of ceph.conf, the admin keyring and the initial keyring; and
+# the wrapping_key or ''.
 set -e
 . ./functions.sh
-name=$1 address=$2 conf=$3 admin_keyring=$4 monitor_keyring=$5
+name=$1 address=$2 conf=$3 admin_keyring=$4 monitor_keyring=$5 wrapping_key=$6
 directory=/var/lib/ceph/mon/ceph-$name
 refuse_foreign_monitor "$directory"
 if [ -e "$directory/done" ]; then
+  require_wrapping_key "$directory" "$wrapping_key"
   rm -f "$directory/initial.keyring" /etc/ceph/ceph.conf.bootstrap
   systemctl enable --now "ceph-mon@$name"
   exit 0
@@ -17,5 +19,5 @@ fi
 [ -e /etc/ceph/ceph.conf ] || touch /etc/ceph/ceph.conf.bootstrap
 write_conf "$conf"
 write_admin_keyring "$admin_keyring"
-start_monitor "$directory" "$name" "$address" "$monitor_keyring"
+start_monitor "$directory" "$name" "$address" "$monitor_keyring" "$wrapping_key"
 rm /etc/ceph/ceph.conf.bootstrap

@@ -48,13 +48,59 @@ refuse_foreign_monitor() {
   fi
 }
 
-# start_monitor DIRECTORY NAME ADDRESS KEYRING: creates a monitor's store, unless it is complete, and starts it.
+# configured_wrapping_key: prints the wrapping_key that ceph.conf gives to all monitors, or nothing.
+configured_wrapping_key() {
+  awk '/^[ \t]*\[/ { section = $1 }
+    sub(/^[ \t]*wrapping[_ -]key *= */, "") { sub(/[ \t]*([#;].*)?$/, ""); value[section] = $0 }
+    END { print ("[mon]" in value) ? value["[mon]"] : value["[global]"] }' /etc/ceph/ceph.conf 2> /dev/null || true
+}
+
+# create_encrypted_monitor NAME ADDRESS KEYRING WRAPPING-KEY: creates a store, and gives the key to the monitor's unit.
+# The keyring and the credentials are only in memory meanwhile.
+create_encrypted_monitor() (
+  secrets=$(mktemp -d -p /dev/shm)
+  trap 'rm -rf "$secrets"' EXIT
+  credentials=$(echo "$4" | tr , '\n' | sed -n 's/^ *credential://p')
+  for credential in $credentials; do
+    systemd-creds decrypt "/etc/credstore.encrypted/$credential" "$secrets/$credential"
+  done
+  printf '%s\n' "$3" > "$secrets/initial.keyring"
+  chown -R ceph:ceph "$secrets"
+  export CREDENTIALS_DIRECTORY="$secrets"
+  as_ceph ceph-mon -i "$1" --mkfs --public-addr "$2" --keyring "$secrets/initial.keyring" --log-file /dev/null \
+    --wrapping-key "$4"
+  if [ -n "$credentials" ]; then
+    install -d -m 755 /etc/systemd/system/ceph-mon@.service.d
+    echo "$credentials" | sed 's,.*,LoadCredentialEncrypted=&:/etc/credstore.encrypted/&,; 1i[Service]' |
+      install -m 644 /dev/stdin /etc/systemd/system/ceph-mon@.service.d/wrapping-key.conf
+    systemctl daemon-reload
+  fi
+  [ -n "$(configured_wrapping_key)" ] || printf '\n[mon]\n\twrapping_key = %s\n' "$4" >> /etc/ceph/ceph.conf
+  sync /etc/ceph/ceph.conf
+)
+
+# require_wrapping_key DIRECTORY WRAPPING-KEY: fails if a key is given, and the monitor there would not use it.
+require_wrapping_key() {
+  configured=$(configured_wrapping_key)
+  if [ -n "$2" ] && [ "$2" != "$configured" ] && { [ -e "$1/done" ] || [ -n "$configured" ]; }; then
+    fail "the monitor's wrapping_key is '$configured': change it in /etc/ceph/ceph.conf, and restart the monitor"
+  fi
+}
+
+# start_monitor DIRECTORY NAME ADDRESS KEYRING WRAPPING-KEY: creates a monitor's store, unless it is complete, and
+# starts it.
 start_monitor() {
+  require_wrapping_key "$1" "$5"
   if ! [ -e "$1/done" ]; then
     rm -rf "$1/store.db" "$1"
     install -d -o ceph -g ceph -m 750 "$1"
-    write_keyring "$1/initial.keyring" "$4"
-    as_ceph ceph-mon -i "$2" --mkfs --public-addr "$3" --keyring "$1/initial.keyring" --log-file /dev/null
+    if [ -n "$5" ]; then
+      write_keyring "$1/initial.keyring" ''
+      create_encrypted_monitor "$2" "$3" "$4" "$5"
+    else
+      write_keyring "$1/initial.keyring" "$4"
+      as_ceph ceph-mon -i "$2" --mkfs --public-addr "$3" --keyring "$1/initial.keyring" --log-file /dev/null
+    fi
     as_ceph touch "$1/done"
   fi
   rm -f "$1/initial.keyring"

@@ -39,4 +39,13 @@ class HostCommandsTest {
         assertThatThrownBy(() -> HostCommands.numeric("localhost")).hasMessageContaining("other hosts can't reach");
         assertThat(HostCommands.numeric("127.0.0.1")).isEqualTo("127.0.0.1");
     }
+
+    @Test
+    void noPlainMonitorJoinsEncryptedOnesByMistake() {
+        fake.output = "h4";
+        fake.answers.put("mon metadata", "[{\"store_wrapping_key\": \"key file 1\"}]");
+
+        assertThatThrownBy(() -> new HostCommands(fake.deployment).add("10.0.0.4", true))
+                .hasMessageContaining("--wrapping-key");
+    }
 }

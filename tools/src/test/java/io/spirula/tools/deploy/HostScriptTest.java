@@ -49,7 +49,7 @@ class HostScriptTest {
 
     @Test
     void theFirstMonitorGetsAConfigurationAndBothKeysOnce() throws IOException {
-        String script = HostCommands.firstMonitor("h1", "10.0.0.1", new SecureRandom(), Instant.EPOCH);
+        String script = HostCommands.firstMonitor("h1", "10.0.0.1", "", new SecureRandom(), Instant.EPOCH);
         Path data = directory.resolve("lib/mon/ceph-h1");
         assertThat(runBelowTheDirectory(script).out().lines())
                 .containsSubsequence(
@@ -66,7 +66,7 @@ class HostScriptTest {
         assertThat(directory.resolve("etc").toFile().list()).hasSize(2);
         assertThat(data.toFile().list()).containsExactly("done");
 
-        String again = HostCommands.firstMonitor("h1", "10.0.0.1", new SecureRandom(), Instant.EPOCH);
+        String again = HostCommands.firstMonitor("h1", "10.0.0.1", "", new SecureRandom(), Instant.EPOCH);
         assertThat(runBelowTheDirectory(again))
                 .isEqualTo(new Host.ScriptResult(0, "systemctl enable --now ceph-mon@h1", ""));
         assertThat(keyring).hasContent(key);
@@ -124,6 +124,31 @@ class HostScriptTest {
             """;
         assertThat(local.run(lockedOnce + install).code()).isZero();
         assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void aMonitorKeepsItsWrappingKeyAndGetsItsFirstKeysFromMemory() {
+        String standIn = "chown() { true; }\n";
+        String script = HostCommands.firstMonitor("h1", "10.0.0.1", "file:/key", new SecureRandom(), Instant.EPOCH);
+
+        assertThat(runBelowTheDirectory(standIn + script).out())
+                .contains("--keyring /dev/shm/", "--wrapping-key file:/key", "[mon.]");
+        runBelowTheDirectory(HostScript.WRITE_CONF.with("mon_host = b"));
+        assertThat(runBelowTheDirectory(HostScript.PROBE_WRAPPING_KEY.with()).out())
+                .isEqualTo("file:/key");
+        assertThat(runBelowTheDirectory(script).code()).isZero();
+        assertThat(runBelowTheDirectory(script.replace("file:/key", "file:/other"))
+                        .error())
+                .contains("wrapping_key is 'file:/key'");
+    }
+
+    @Test
+    void aHostWithEncryptedDisksGetsNoPackageThatCannotUnlockThem() throws IOException {
+        Files.createDirectories(directory.resolve("etc/dmcrypt/osd-1"));
+
+        assertThat(runBelowTheDirectory(HostScript.INSTALL_PACKAGE.with(directory + "/none.deb"))
+                        .error())
+                .contains("cannot unlock");
     }
 
     /** Runs a script with its paths below the test's directory. Stand-ins replace the programs that need root. */

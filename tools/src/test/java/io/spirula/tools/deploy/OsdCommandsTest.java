@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 
@@ -110,5 +111,23 @@ class OsdCommandsTest {
         assertThatThrownBy(() -> new HostCommands(fake.deployment).remove("h2"))
                 .isInstanceOf(CancellationException.class);
         assertThat(fake.printed.toString(UTF_8)).contains("currently mapped").doesNotContain("stop osd");
+    }
+
+    @Test
+    void anEncryptedOsdGetsNoPlainDiskByMistakeAndTheDoctorMissesItsKey() {
+        String uuid = "5e0c1f6a-7b52-4f0e-9a41-3c8d2e6b7f10";
+        osd(uuid, "up");
+        fake.answers.put("osd metadata", """
+    [{"id": 0}, {"id": 1, "encrypted": "1", "dmcrypt_volumes": "spirula-osd-%s"}]""".formatted(uuid));
+        osds.requireUnencrypted("1");
+        assertThat(new EncryptionDiagnosis(fake.deployment).print()).isEqualTo(1);
+
+        fake.keys.put("dm-crypt/osd/" + uuid + "/luks", "key");
+
+        assertThatThrownBy(() -> osds.requireUnencrypted("1")).hasMessageContaining("--no-dmcrypt");
+        assertThat(new EncryptionDiagnosis(fake.deployment).print()).isZero();
+        assertThat(fake.printed.toString(StandardCharsets.UTF_8))
+                .contains("NOT known to be on dm-crypt: osd.0", "encrypted with dm-crypt: osd.1")
+                .containsOnlyOnce("DANGER");
     }
 }

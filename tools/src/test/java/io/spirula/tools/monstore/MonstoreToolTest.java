@@ -1,9 +1,11 @@
 package io.spirula.tools.monstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.EntityName;
 import io.spirula.it.support.Tier;
@@ -11,12 +13,14 @@ import io.spirula.librados.IoCtx;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osdmap.OsdmapHistoryRebuilder;
+import io.spirula.mon.store.EncryptedStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.tools.CommandOutcome;
 import io.spirula.tools.DiskOsdCluster;
 import io.spirula.tools.objectstore.ObjectstoreTool;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -72,6 +76,28 @@ class MonstoreToolTest {
     @AfterAll
     static void stop() {
         cluster.close();
+    }
+
+    @Test
+    void anEncryptedBackupNeedsItsKeyAndRestoresAnEncryptedStore() throws IOException {
+        String key = "--wrapping-key=file:" + Files.writeString(shared.resolve("key"), "0123456789abcdef".repeat(4));
+        Path sealed = shared.resolve("sealed");
+        String disk = "5e0c1f6a-7b52-4f0e-9a41-3c8d2e6b7f10";
+        cluster.command("{'prefix':'config-key set','key':'dm-crypt/osd/" + disk + "/luks','val':'the disk key'}");
+        tool(sealed, "backup", "-c", cluster.conf(), key).ok();
+
+        assertThat(Files.readString(sealed, StandardCharsets.ISO_8859_1)).doesNotContain("the disk key");
+        assertThat(restore(sealed, "--lost", "0").err()).hasLineCount(1).contains("wrapping_key");
+        assertThat(mon.resolve("store.db")).doesNotExist();
+        assertThat(tool(sealed, "dmcrypt-key", key, "--", disk).ok().utf8()).isEqualTo("the disk key");
+
+        tool(mon, "restore", key, "--", sealed, cluster.osdData(), "--lost", "0")
+                .ok();
+
+        assertThatThrownBy(() -> EncryptedStore.requireKey(mon.resolve("store.db"), WrappingKey.NONE))
+                .hasMessageContaining("wrapping_key");
+        assertThat(mon.resolve("keyring")).content().doesNotContain("client.admin");
+        assertThat(tool(mon.resolve("keyring"), "decrypt", key).ok().utf8()).contains("client.admin");
     }
 
     @Test

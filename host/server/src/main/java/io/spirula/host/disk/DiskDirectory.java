@@ -4,18 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.kms.SealedText;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.store.AtomicFile;
 import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.mon.daemon.MonDaemon;
-import io.spirula.mon.store.RocksKeyValueStore;
+import io.spirula.mon.store.EncryptedStore;
+import io.spirula.mon.store.KeyValueStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -42,10 +47,12 @@ public final class DiskDirectory {
     private static final String PARTIAL_MONITOR = "mon.partial";
 
     private static final Set<String> OWN_FILES = Set.of("osd", "mon", PARTIAL_MONITOR, CONF, KEYRING);
+    private static final Path MEMORY = Path.of("/dev/shm");
     private static final int FILE_BYTES_MAX = 64 << 10;
 
     private final Path path;
     private @Nullable FileChannel lock;
+    private volatile @Nullable Path keyringInMemory;
 
     public DiskDirectory(Path path) {
         this.path = path.toAbsolutePath();
@@ -178,9 +185,18 @@ public final class DiskDirectory {
         }
     }
 
-    /** Writes the files with which Ceph's and Spirula's programs reach the cluster as its administrator. */
-    public void writeClientFiles(Membership membership, Keyring admin) throws IOException {
-        write(path.resolve(KEYRING), admin.print());
+    /**
+     * Writes the files with which Ceph's and Spirula's programs reach the cluster as its administrator. With a wrapping
+     * key, the keyring is in memory and not on the disk.
+     */
+    public void writeClientFiles(DiskLabel label, Keyring admin, WrappingKey wrapping) throws IOException {
+        Membership membership = label.membership();
+        Path keyring = path.resolve(KEYRING);
+        if (wrapping.isNone()) {
+            write(keyring, admin.print());
+        } else {
+            keyring = writeInMemory("spirula-" + label.uuid() + "-", admin);
+        }
         write(conf(), """
                 # spirula server replaces this file when the monitors change.
                 [global]
@@ -190,10 +206,51 @@ public final class DiskDirectory {
                 [client.admin]
                 keyring = %s,/etc/ceph/%s
                 """.formatted(
-                        membership.fsid(),
-                        membership.monHost(),
-                        path.resolve(KEYRING).toString().replaceAll("[\\\\#;]", "\\\\$0"),
-                        KEYRING));
+                membership.fsid(), membership.monHost(), keyring.toString().replaceAll("[\\\\#;]", "\\\\$0"), KEYRING));
+    }
+
+    /** Replaces this user's files with a prefix by one whose name no other user can take in advance. */
+    private Path writeInMemory(String prefix, Keyring keyring) throws IOException {
+        Path file = Files.createTempFile(MEMORY, prefix, ".keyring");
+        keyringInMemory = file;
+        Files.writeString(file, keyring.print());
+        try (DirectoryStream<Path> earlier = Files.newDirectoryStream(MEMORY, prefix + "*")) {
+            for (Path other : earlier) {
+                if (!other.equals(file)
+                        && Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(file))) {
+                    Files.deleteIfExists(other);
+                }
+            }
+        }
+        return file;
+    }
+
+    /** Returns whether the keyring in memory is gone, as happens when its owner logs out. */
+    public boolean hasLostKeyring() {
+        Path file = keyringInMemory;
+        return file != null && Files.notExists(file);
+    }
+
+    /** Deletes the keyring in memory. Does not touch the disk. */
+    public void forgetKeyring() throws IOException {
+        Path file = keyringInMemory;
+        if (file != null) {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    public Path osdKeyring() {
+        return osd().resolve("keyring");
+    }
+
+    /** Deletes the administrator's keyring, and what interrupted writes may have left of other keys. */
+    public void deletePlainKeys() throws IOException {
+        DirectoryTreeDeleter.delete(path.resolve(PARTIAL_MONITOR));
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "{" + KEYRING + ",*.partial}")) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
     }
 
     public boolean hasMonitor() {
@@ -201,10 +258,11 @@ public final class DiskDirectory {
     }
 
     /** Creates a monitor's store in place of any earlier one. */
-    public void createMonitor(MonMap map, Keyring keys) throws IOException {
+    public void createMonitor(MonMap map, Keyring keys, SealedText secrets) throws IOException {
         deleteMonitor();
         Path partial = path.resolve(PARTIAL_MONITOR);
-        try (RocksKeyValueStore store = RocksKeyValueStore.create(partial.resolve(STORE))) {
+        try (KeyValueStore store =
+                EncryptedStore.create(partial.resolve(STORE), secrets.wrapping(), secrets.random())) {
             MonDaemon.makeStore(store, map, keys);
         }
         DirectoryFsync.sync(partial);
@@ -223,8 +281,13 @@ public final class DiskDirectory {
     }
 
     /** Opens the store of the disk's monitor, which must not run. */
-    public RocksKeyValueStore openMonitor() {
-        return RocksKeyValueStore.open(monitor().resolve(STORE));
+    public KeyValueStore openMonitor(SealedText secrets) {
+        return EncryptedStore.open(monitor().resolve(STORE), secrets.wrapping(), secrets.random());
+    }
+
+    /** Throws a {@link ConfigException} if the disk has a monitor that needs another key. Changes no file. */
+    public void requireMonitorKey(WrappingKey wrapping) {
+        EncryptedStore.requireKey(monitor().resolve(STORE), wrapping);
     }
 
     @Override

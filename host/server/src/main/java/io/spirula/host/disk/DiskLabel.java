@@ -3,11 +3,13 @@ package io.spirula.host.disk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.spirula.common.encoding.Crc32c;
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Uuid;
 import io.spirula.host.plan.KnownDisk;
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.List;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -21,6 +23,10 @@ import java.util.stream.Stream;
  */
 public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, int monitorSlot) {
     private static final String FORMAT = "1";
+
+    /** The format of a label whose key is encrypted. */
+    private static final String ENCRYPTED_FORMAT = "2";
+
     private static final String CHECKSUM = "crc32c=";
 
     /** The progress of a disk's preparation. */
@@ -57,7 +63,7 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
     String encode() {
         String fields = String.join(
                 "\n",
-                "format=" + FORMAT,
+                "format=" + (SealedText.isSealed(membership.key()) ? ENCRYPTED_FORMAT : FORMAT),
                 "fsid=" + membership.fsid(),
                 "host=" + membership.host(),
                 "address=" + membership.address(),
@@ -91,7 +97,7 @@ public record DiskLabel(Membership membership, Uuid uuid, int osd, Stage stage, 
         Properties fields = new Properties();
         fields.load(new StringReader(text));
         UnaryOperator<String> field = name -> fields.getProperty(name, "");
-        if (!field.apply("format").equals(FORMAT)) {
+        if (!List.of(FORMAT, ENCRYPTED_FORMAT).contains(field.apply("format"))) {
             throw new IOException("a newer release has written its label");
         }
         Membership membership = new Membership(

@@ -1,5 +1,6 @@
 package io.spirula.host.disk;
 
+import io.spirula.common.kms.SealedText;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Uuid;
@@ -12,7 +13,7 @@ import java.util.List;
  * @param host the machine's name in the CRUSH map
  * @param address the machine's last IP address
  * @param monitorPort the first of the ports for its monitors
- * @param key the cephx key of {@link #CLIENT}, in Base64
+ * @param key the cephx key of {@link #CLIENT}, in Base64, as a {@link SealedText}
  * @param monHost the monitors' last known addresses
  * @param layout the layout with which this machine has created the cluster; empty if it has joined one
  * @param recoveries a unique name for each time that {@code spirula recover} has dropped monitors, oldest first
@@ -48,6 +49,10 @@ public record Membership(
 
     public Membership at(String newAddress, int newMonitorPort) {
         return new Membership(fsid, host, newAddress, newMonitorPort, key, monHost, layout, recoveries);
+    }
+
+    public Membership withKey(String resealed) {
+        return new Membership(fsid, host, address, monitorPort, resealed, monHost, layout, recoveries);
     }
 
     public Membership withMonHost(String addresses) {

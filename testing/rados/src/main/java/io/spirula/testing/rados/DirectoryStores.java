@@ -3,6 +3,7 @@ package io.spirula.testing.rados;
 import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.common.types.EntityName;
@@ -12,12 +13,15 @@ import io.spirula.mon.daemon.MonDaemon;
 import io.spirula.mon.daemon.MonMain;
 import io.spirula.mon.daemon.StoppedMonitor;
 import io.spirula.mon.quorum.MonState;
+import io.spirula.mon.store.EncryptedStore;
+import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.osd.daemon.OsdMain;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -35,7 +39,7 @@ record DirectoryStores(Path directory) implements ClusterStores {
                 Files.writeString(keyring, fresh.keyring().print());
                 return fresh;
             }
-            try (var store = RocksKeyValueStore.open(first)) {
+            try (var store = openMonitor(first)) {
                 return new NewCluster(StoppedMonitor.read(store).map().fsid(), Keyring.load(keyring));
             }
         } catch (IOException e) {
@@ -56,7 +60,7 @@ record DirectoryStores(Path directory) implements ClusterStores {
                 MonDaemon.makeStore(store, map, cluster.keyring());
             }
         } else {
-            try (var store = RocksKeyValueStore.open(data.resolve("store.db"))) {
+            try (var store = openMonitor(data.resolve("store.db"))) {
                 StoppedMonitor last = StoppedMonitor.read(store);
                 if (!last.map().monitors().equals(map.monitors())) { // The ports have changed.
                     StoppedMonitor.adopt(
@@ -88,5 +92,10 @@ record DirectoryStores(Path directory) implements ClusterStores {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Opens a monitor's store, which is encrypted if the environment names a wrapping key. */
+    private static KeyValueStore openMonitor(Path store) {
+        return EncryptedStore.open(store, WrappingKey.of(Config.defaults()), new SecureRandom());
     }
 }
