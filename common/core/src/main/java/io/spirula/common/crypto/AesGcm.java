@@ -28,6 +28,11 @@ public final class AesGcm {
     /** The size in bytes from which one message is enough to load OpenSSL. */
     private static volatile long loadingMessageBytes = Long.MAX_VALUE;
 
+    /**
+     * Whether bulk data has loaded OpenSSL. Small messages then use it, too, so the JDK's cipher needs no compiling.
+     */
+    private static volatile boolean isOpenSslLoaded;
+
     private final byte[] key;
     private @Nullable GcmEngine engine;
 
@@ -97,14 +102,14 @@ public final class AesGcm {
         if (length >= loadingMessageBytes && BYTES_BEFORE_OPENSSL.get() > 0) {
             BYTES_BEFORE_OPENSSL.set(0);
         }
-        if (!(engine instanceof OpenSslGcm)
-                && length >= BULK_MESSAGE_BYTES
-                && BYTES_BEFORE_OPENSSL.addAndGet(-length) <= 0) {
-            if (OpenSslGcm.isAvailable()) {
-                engine = new OpenSslGcm(key);
-            } else {
+        if (!isOpenSslLoaded && length >= BULK_MESSAGE_BYTES && BYTES_BEFORE_OPENSSL.addAndGet(-length) <= 0) {
+            isOpenSslLoaded = OpenSslGcm.isAvailable();
+            if (!isOpenSslLoaded) {
                 JdkGcm.warmUp(length);
             }
+        }
+        if (isOpenSslLoaded && !(engine instanceof OpenSslGcm)) {
+            engine = new OpenSslGcm(key);
         }
         if (engine == null) {
             engine = new JdkGcm(key);

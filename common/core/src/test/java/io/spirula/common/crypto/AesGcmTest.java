@@ -86,12 +86,13 @@ class AesGcmTest {
     }
 
     @Test
-    void onlyBulkDataGoesToOpenSsl() {
+    void afterBulkDataAllMessagesGoToOpenSsl() {
         assumeOpenSsl();
         AesGcm cipher = new AesGcm(random(16));
-        assertThat(cipher.engineFor(random(12), 100)).isInstanceOf(JdkGcm.class);
+
         AesGcm.expectBulkData();
         assertThat(cipher.engineFor(random(12), 64 << 10)).isInstanceOf(OpenSslGcm.class);
+        assertThat(new AesGcm(random(16)).engineFor(random(12), 100)).isInstanceOf(OpenSslGcm.class);
     }
 
     @Test
