@@ -5,6 +5,7 @@ import io.spirula.common.kms.EncryptionAtRest;
 import io.spirula.common.types.Uuid;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -24,6 +25,7 @@ record EncryptionDiagnosis(Deployment deployment) {
         if (monitors.values().stream().anyMatch(one -> one.containsKey(EncryptionAtRest.STORE_KEY))) {
             out.println("encryption: The keyrings of clients and of other daemons, as in /etc/ceph, are NOT encrypted");
         }
+        gatewayLines().forEach(line -> out.println("encryption: " + line));
         int code = 0;
         for (JsonNode osd : deployment.osdEntries().filter(Deployment::isUp).toList()) {
             String id = osd.path("osd").asText();
@@ -39,6 +41,20 @@ record EncryptionDiagnosis(Deployment deployment) {
             }
         }
         return code;
+    }
+
+    /** Returns what the running gateways have reported. Gateways with different options differ in a line. */
+    private List<String> gatewayLines() {
+        return deployment
+                .cluster()
+                .run("service status")
+                .path("rgw")
+                .valueStream()
+                .flatMap(gateway ->
+                        gateway.path("status").path("encryption").asText().lines())
+                .map(line -> line.replaceAll("\\p{Cc}", "?"))
+                .distinct()
+                .toList();
     }
 
     private Map<String, Map<String, String>> metadata(String command, String idField) {

@@ -1,10 +1,10 @@
 package io.spirula.tools.deploy;
 
 import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.kms.EncryptionAtRest;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.host.setup.InitialOption;
-import io.spirula.common.kms.EncryptionAtRest;
 import io.spirula.host.setup.NewCluster;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

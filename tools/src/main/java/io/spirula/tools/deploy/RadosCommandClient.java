@@ -31,7 +31,13 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
 
     /** The commands that the manager handles, and not the monitors. */
     private static final Set<String> MANAGER = Set.of(
-            "osd destroy", "osd purge", "osd ok-to-stop", "osd ok-to-replace", "osd safe-to-destroy", "service dump");
+            "osd destroy",
+            "osd purge",
+            "osd ok-to-stop",
+            "osd ok-to-replace",
+            "osd safe-to-destroy",
+            "service dump",
+            "service status");
 
     private final Path conf;
     private @Nullable Rados rados;

@@ -1,6 +1,7 @@
 package io.spirula.tools.deploy;
 
 import io.spirula.common.config.ConfigException;
+import io.spirula.host.disk.DiskDirectory;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.cli.PicocliProgram;
 import io.spirula.tools.launch.ServerCommands;
@@ -211,8 +212,26 @@ public final class Spirula {
         new RollingUpgrade(deployment, Duration.ofSeconds(waitSeconds), interruptsClients).run(release);
     }
 
-    @Command(description = "Report missing or dangerous settings of the hosts.", footer = "spirula doctor --here")
-    int doctor(@Option(names = "--here", description = "Check only this host.") boolean isHere) {
+    @Command(
+            description = "Report missing or dangerous settings, and what is encrypted.",
+            footer = "spirula doctor --here")
+    int doctor(
+            @Option(names = "--here", description = "Check only this host.") boolean isHere,
+            @Parameters(
+                            paramLabel = "DIR",
+                            arity = "0..1",
+                            description = "A disk of a running server, to see what that protects.")
+                    @Nullable
+                    Path disk) {
+        if (disk != null) {
+            if (isHere) {
+                throw new DeployException("give either --here or the disk of a server");
+            }
+            try (RadosCommandClient server = new RadosCommandClient(new DiskDirectory(disk).conf())) {
+                return printProtection(
+                        new Deployment(server, deployment.hosts(), deployment.out(), deployment.pause()));
+            }
+        }
         StatusAndDoctorCommands overview = new StatusAndDoctorCommands(deployment, deployment.out());
         if (isHere || !Files.exists(CONF)) {
             return overview.doctor(Map.of("this host", local));
@@ -224,10 +243,12 @@ public final class Spirula {
         int code = Math.max(overview.doctor(hosts), overview.ports());
         overview.centralOptions();
         new GatewayUpgrade(deployment).remind();
-        new OlderDefaults(deployment.cluster())
-                .warnings()
-                .forEach(text -> deployment.out().println("warning: " + text));
-        return Math.max(code, new EncryptionDiagnosis(deployment).print());
+        return Math.max(code, printProtection(deployment));
+    }
+
+    private static int printProtection(Deployment of) {
+        new OlderDefaults(of.cluster()).warnings().forEach(text -> of.out().println("warning: " + text));
+        return new EncryptionDiagnosis(of).print();
     }
 
     /** The options that choose an OSD's layout. Their names are those of ceph-volume. */
