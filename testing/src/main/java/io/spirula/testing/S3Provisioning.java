@@ -72,7 +72,9 @@ record S3Provisioning(GatewayStorageLayer gateway, boolean hasAccount) {
                         "",
                         MAX_SESSION_SECONDS,
                         policies,
-                        new TreeMap<>()));
+                        new TreeMap<>(),
+                        null,
+                        null));
     }
 
     CompletableFuture<?> bucket(String name, Versioning versioning) {

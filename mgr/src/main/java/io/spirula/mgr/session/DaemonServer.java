@@ -215,6 +215,11 @@ public final class DaemonServer implements Dispatcher {
             connection.close();
             return;
         }
+        if (needsNewTicket(peer, message)) {
+            connection.close(); // The peer reconnects with its present ticket, and sends its commands again.
+            reset(connection);
+            return;
+        }
         connections.add(connection);
         MonCaps caps = peer.name().type() == EntityType.CLIENT ? monCaps(connection, peer) : MonCaps.ALL;
         if (!queue.submit(peer.name(), caps, connection, message, (m, done) -> handle(connection, peer, m, done))) {
@@ -222,6 +227,18 @@ public final class DaemonServer implements Dispatcher {
             connection.close();
             reset(connection);
         }
+    }
+
+    /**
+     * Returns whether a message comes too late for its connection's ticket, whose key may have been replaced. The
+     * reports of OSDs and metadata servers are exempt, because their health checks would vanish with each connection.
+     */
+    private boolean needsNewTicket(AuthenticatedPeer peer, Message message) {
+        return peer.expires() != null
+                && peer.expires().isBefore(clock.now())
+                && (peer.name().type() == EntityType.CLIENT
+                        || message instanceof MgrCommand
+                        || message instanceof Command);
     }
 
     @Override

@@ -16,6 +16,8 @@ import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.policy.OperationMask;
+import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.notification.TopicRegistry;
 import io.spirula.rgw.ratelimit.RateLimit;
 import java.util.Locale;
 import java.util.Map;
@@ -159,7 +161,11 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
                 throw missing;
             }
             AdminError.CONFLICT.throwIf(attempt == MAX_ATTEMPTS, "the user is being modified concurrently");
-            User after = change.apply(before);
+            User changed = change.apply(before);
+            // The end of a suspension must not bring sessions back.
+            User after = changed.suspended() && !before.suspended()
+                    ? new SessionRevocation(gateway).withoutSessions(changed)
+                    : changed;
             return checkAliases(before, after)
                     .thenCompose(x -> gateway.users().replace(before, after))
                     .thenApply(held -> AttemptOutcome.doneIf(held, after));
@@ -215,7 +221,12 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
         return edit(parameters.user(), notFound(), user -> user.withSuspended(suspended));
     }
 
-    /** Removes a user. With the parameter purge-data, removes the user's buckets and objects first. */
+    /** Ends the user's temporary credentials and console logins. Its permanent keys stay valid. */
+    public CompletableFuture<User> revokeSessions(AdminParameters parameters) {
+        return edit(parameters.user(), notFound(), new SessionRevocation(gateway)::withoutSessions);
+    }
+
+    /** Removes a user with its topics. With the parameter purge-data, removes the user's buckets and objects first. */
     public CompletableFuture<Void> remove(AdminParameters parameters) {
         if (parameters.user().isEmpty()) {
             throw invalidParameters("unable to perform operations on the anonymous user");
@@ -225,6 +236,7 @@ public record UserAdmin(GatewayStorageLayer gateway, UserDefaults defaults) {
                 throw AdminError.NO_SUCH_USER.exception("unable to remove user, user does not exist");
             }
             return AsyncLoop.whileTrue(() -> removeBucket(user, parameters.isOn("purge-data")))
+                    .thenCompose(x -> new TopicRegistry(gateway).removeAllOf(user, gateway.buckets()))
                     .thenCompose(x -> replace(user, null));
         });
     }

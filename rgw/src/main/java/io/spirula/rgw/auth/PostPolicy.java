@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The POST policy of a browser-based upload: the conditions that the form's fields and file must meet.
@@ -37,6 +38,11 @@ record PostPolicy(Instant expiration, List<Condition> conditions, long lengthMin
     /** An eq or starts-with condition on a form field. The field name is in lower case. */
     record Condition(String field, String value, boolean prefix) {
         boolean holds(String actual) {
+            if (prefix && field.equals("content-type")) {
+                // Browsers use the last type of a list, so each must match. Source: S3 API Reference, "POST Policy".
+                return Stream.of(actual.split(",", -1))
+                        .allMatch(type -> type.stripLeading().startsWith(value));
+            }
             return prefix ? actual.startsWith(value) : actual.equals(value);
         }
 

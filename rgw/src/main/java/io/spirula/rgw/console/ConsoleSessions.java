@@ -3,6 +3,8 @@ package io.spirula.rgw.console;
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.aws.Hmac;
 import io.spirula.common.env.Clock;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.SessionRevocation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -18,8 +20,25 @@ final class ConsoleSessions {
     static final int SESSIONS_PER_USER_MAX = 16;
     private static final int TOKEN_BYTES = 32;
 
-    /** A login. Its credentials never leave the gateway. */
-    record Session(String user, AwsCredentials credentials, Instant credentialsExpire, Instant opened) {
+    /**
+     * A login. Its credentials never leave the gateway.
+     *
+     * @param epoch the {@link #epochOf} of the user at the login; null for temporary credentials, which have their own
+     */
+    record Session(
+            String user,
+            @Nullable String epoch,
+            AwsCredentials credentials,
+            Instant credentialsExpire,
+            Instant opened) {
+        static String epochOf(User owner) {
+            return owner.incarnation() + " " + SessionRevocation.epoch(owner);
+        }
+
+        boolean isRevoked(User owner) {
+            return epoch != null && !epoch.equals(epochOf(owner));
+        }
+
         boolean isOver(Instant now) {
             return !now.isBefore(credentialsExpire) || !now.isBefore(opened.plus(LIFETIME));
         }
@@ -36,7 +55,8 @@ final class ConsoleSessions {
     }
 
     /** Opens a session and returns its token. At a limit, the oldest session of the user, or else of all, ends. */
-    synchronized String open(String user, AwsCredentials credentials, Instant credentialsExpire) {
+    synchronized String open(
+            String user, @Nullable String epoch, AwsCredentials credentials, Instant credentialsExpire) {
         Instant now = clock.now();
         sessions.values().removeIf(session -> session.isOver(now));
         List<Session> own = sessions.values().stream()
@@ -50,7 +70,7 @@ final class ConsoleSessions {
         byte[] bytes = new byte[TOKEN_BYTES];
         random.nextBytes(bytes);
         String token = Hmac.hex(bytes);
-        sessions.put(Hmac.hash(token), new Session(user, credentials, credentialsExpire, now));
+        sessions.put(Hmac.hash(token), new Session(user, epoch, credentials, credentialsExpire, now));
         return token;
     }
 

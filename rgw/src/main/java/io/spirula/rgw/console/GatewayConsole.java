@@ -114,7 +114,7 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
         String token = request.cookie(COOKIE);
         Session session = sessions.find(token);
         User user = session == null ? null : owner(session.credentials());
-        if (session == null || user == null) {
+        if (session == null || user == null || session.isRevoked(user)) {
             sessions.close(token);
             return route.equals(CHECK)
                     ? HttpServerResponse.json(200, Json.object())
@@ -187,7 +187,7 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
             return HttpServerResponse.error(400, "invalid_credentials", "Invalid credentials");
         }
         return HttpServerResponse.json(201, Json.object().put("username", user.id()))
-                .with("Set-Cookie", openSession(request, user.id(), key, Instant.MAX));
+                .with("Set-Cookie", openSession(request, user.id(), Session.epochOf(user), key, Instant.MAX));
     }
 
     /** Counts a login, and returns false if its outcome must not be told, because too many have failed before. */
@@ -221,9 +221,14 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
     }
 
     /** Opens a session for a user who has proved to own credentials, and returns the value of the header Set-Cookie. */
-    String openSession(HttpServerRequest request, String user, AwsCredentials credentials, Instant credentialsExpire) {
+    String openSession(
+            HttpServerRequest request,
+            String user,
+            @Nullable String epoch,
+            AwsCredentials credentials,
+            Instant credentialsExpire) {
         audit(request, user, "login");
-        return cookie(request, sessions.open(user, credentials, credentialsExpire));
+        return cookie(request, sessions.open(user, epoch, credentials, credentialsExpire));
     }
 
     /** Returns the owner of credentials, or null if they are not valid now or the user is suspended. */
@@ -235,7 +240,7 @@ public final class GatewayConsole implements BlockingHttpPort.Handler, AutoClose
                     S3Error.SIGNATURE_DOES_NOT_MATCH.throwUnless(MessageDigest.isEqual(
                             key.secret().getBytes(UTF_8),
                             credentials.secretKey().getBytes(UTF_8)));
-                    return callers.user(key.user());
+                    return callers.user(key);
                 });
         try {
             return BlockingReactorCall.join(reactor, lookUp, STORE_TIMEOUT);

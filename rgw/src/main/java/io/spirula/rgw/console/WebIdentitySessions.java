@@ -63,6 +63,7 @@ public final class WebIdentitySessions implements OidcLogin.Sessions {
         return console.openSession(
                 request,
                 result.path("AssumedRoleUser").required("AssumedRoleId"),
+                null,
                 new AwsCredentials(
                         keys.required("AccessKeyId"), keys.required("SecretAccessKey"), keys.required("SessionToken")),
                 Instant.parse(keys.required("Expiration")));

@@ -2,6 +2,7 @@ package io.spirula.rgw.daemon;
 
 import static io.spirula.common.config.RgwConf.RGW_NOTIFICATION_ALLOWED_KAFKA_BROKERS;
 import static io.spirula.common.config.RgwConf.RGW_NOTIFICATION_ALLOWED_NETWORKS;
+import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.types.IpNetwork;
@@ -28,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 public record AllowedNotificationEndpoints(
         List<IpNetwork> networks, @Nullable Set<KafkaBroker> kafkaBrokers) {
     /** All endpoints, for gateways in tests. */
-    public static final AllowedNotificationEndpoints ALL = parse("0.0.0.0/0 ::/0", "*");
+    public static final AllowedNotificationEndpoints ALL = new AllowedNotificationEndpoints(
+            // Parsing the option would initialize GatewaySettings, whose defaults need this constant.
+            List.of(requireNonNull(IpNetwork.parse("0.0.0.0/0")), requireNonNull(IpNetwork.parse("::/0"))), null);
 
     /**
      * Parses the configuration options that list the allowed networks and the allowed Kafka brokers.

@@ -5,9 +5,13 @@ import io.spirula.rgw.admin.UserCaps;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.operation.DefaultOwnership;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the user {@code admin} when a gateway first starts, if the gateway has a root or was given keys on its
@@ -17,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code spirula server}
  */
 record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
+    private static final Logger LOG = LoggerFactory.getLogger(InitialAdminUser.class);
     private static final String ID = User.FIRST;
 
     /**
@@ -25,7 +30,7 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
      * other gateways may have been given them.
      */
     CompletableFuture<User.AccessKey> find(User.@Nullable AccessKey given) {
-        return gateway.users().find(ID).thenCompose(before -> {
+        return prepareStore().thenCompose(x -> gateway.users().find(ID)).thenCompose(before -> {
             if (before != null && !before.keys().isEmpty() && given == null) {
                 return CompletableFuture.completedFuture(before.keys().getLast());
             }
@@ -33,6 +38,10 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
             User after = (before == null ? newUser() : before).withKey(key);
             if (isRoot && before != null && before.key(key.accessKey()) == null) {
                 after = after.withKeys(List.of(key));
+            }
+            if (isRoot && before != null && !after.keys().containsAll(before.keys())) {
+                // This also ends the tokens that name no key: those of 0.1.0, and those made from a copy of the store.
+                after = new SessionRevocation(gateway).withoutSessions(after);
             }
             if (after.equals(before)) { // The gateway also starts while its store refuses writes.
                 return CompletableFuture.completedFuture(key);
@@ -44,6 +53,27 @@ record InitialAdminUser(GatewayStorageLayer gateway, boolean isRoot) {
                 return key;
             });
         });
+    }
+
+    /**
+     * Gives a new store, which has neither a root nor buckets, its default ownership. Warns if an older one has none.
+     */
+    private CompletableFuture<?> prepareStore() {
+        if (!isRoot) {
+            return CompletableFuture.allOf();
+        }
+        return gateway.users()
+                .find(ID)
+                .thenCombine(gateway.buckets().list("", "", 1), (root, buckets) -> root == null && buckets.isEmpty())
+                .thenCompose(isNew -> isNew
+                        ? DefaultOwnership.BUCKET_OWNER.initialize(gateway)
+                        : CompletableFuture.completedFuture(false))
+                .thenCompose(x -> DefaultOwnership.ofNewBuckets(gateway))
+                .thenAccept(chosen -> {
+                    if (chosen.isEmpty()) {
+                        LOG.warn(DefaultOwnership.ADVICE);
+                    }
+                });
     }
 
     /** Returns whether the user has a key from an earlier start. */

@@ -69,6 +69,13 @@ public record User(
         return settings.get(ACCOUNT);
     }
 
+    /**
+     * Returns a value that distinguishes this user from a deleted one of the same name. IAM's users have random IDs.
+     */
+    public String incarnation() {
+        return settings.getOrDefault(UserSettingNames.INCARNATION, id);
+    }
+
     /** Returns whether this is an IAM account and not a user. */
     public boolean isAccount() {
         return settings.containsKey(ACCOUNT_TENANT);

@@ -21,6 +21,9 @@ public final class UserSettingNames {
     /** A random ID, which distinguishes a user from a deleted one of the same name. */
     public static final String INCARNATION = "incarnation";
 
+    /** A random value that each session of the user carries. A new one ends them all. */
+    public static final String SESSION_EPOCH = "session-epoch";
+
     /** Marks an administrator whose ListBuckets has all buckets of its tenant: the root of a standalone gateway. */
     public static final String LISTS_ALL_BUCKETS = "lists-all-buckets";
 

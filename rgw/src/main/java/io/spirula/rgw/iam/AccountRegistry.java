@@ -3,6 +3,7 @@ package io.spirula.rgw.iam;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.notification.TopicRegistry;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
@@ -81,12 +82,12 @@ public record AccountRegistry(GatewayStorageLayer gateway) {
     }
 
     /**
-     * Removes an account. Fails with NoSuchEntity if it does not exist, and with DeleteConflict while it has users,
-     * groups, roles, policies or buckets.
+     * Removes an account with its topics. Fails with NoSuchEntity if it does not exist, and with DeleteConflict while
+     * it has users, groups, roles, policies or buckets.
      */
     public CompletableFuture<Void> remove(String id) {
-        return find(id).thenCompose(account -> {
-            S3Error.NO_SUCH_ENTITY.throwIf(account == null);
+        return find(id).thenCompose(found -> {
+            User account = S3Error.NO_SUCH_ENTITY.throwIfNull(found);
             return gateway.users()
                     .members(id)
                     .thenAccept(AccountRegistry::requireNone)
@@ -98,6 +99,7 @@ public record AccountRegistry(GatewayStorageLayer gateway) {
                     .thenAccept(AccountRegistry::requireNone)
                     .thenCompose(x -> gateway.buckets().owned(id, "", 1))
                     .thenAccept(AccountRegistry::requireNone)
+                    .thenCompose(x -> new TopicRegistry(gateway).removeAllOf(account, gateway.buckets()))
                     .thenCompose(x -> gateway.users().replace(account, null))
                     .thenAccept(S3Error.OPERATION_ABORTED::throwUnless);
         });

@@ -6,6 +6,7 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.ConditionContext;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.IdentityWithPolicies;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -122,6 +123,11 @@ public record Caller(
                 describe(context, "User", member == null ? "user/" + own.id() : "user" + member.path() + member.name());
             }
             default -> context.add("aws:PrincipalType", "Anonymous");
+        }
+        if (session != null) {
+            context.add(
+                    "aws:TokenIssueTime",
+                    Instant.ofEpochMilli(SessionLineage.of(session).issuedMs()).toString());
         }
         if (session != null && session.web() != null) {
             session.web().conditionKeys().forEach(context::add);

@@ -1,9 +1,9 @@
 package io.spirula.rgw.iam;
 
 import io.spirula.rgw.auth.AuthenticatedRequest;
+import io.spirula.rgw.auth.UserSecretKey;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.IdentityWithPolicies;
@@ -91,18 +91,16 @@ public final class CallerResolver {
     }
 
     private CompletableFuture<Caller> ofSession(User user, StsSession session, UserThrottle pace) {
-        S3Error.INVALID_ACCESS_KEY_ID.throwUnless(
-                Objects.equals(session.incarnation(), user.settings().get(UserSettingNames.INCARNATION)));
         KeyPermissions key = KeyPermissions.of(user, Objects.requireNonNullElse(session.subuser(), ""));
-        S3Error.INVALID_ACCESS_KEY_ID.throwIf(session.parentKey() != null
-                && user.keys().stream()
-                        .filter(User.AccessKey::active)
-                        .map(StsSession::fingerprint)
-                        .noneMatch(session.parentKey()::equals));
-        StsSession.AssumedRole assumed = session.role();
-        if (assumed != null && !assumed.id().equals(StsSession.AssumedRole.NO_ROLE)) {
-            return ofRole(user, key, session, assumed, pace);
-        }
+        return new SessionRevocation(gateway)
+                .verify(session, user, pace)
+                .thenCompose(role -> role.isPresent()
+                        ? ofRole(user, key, session, role.get(), pace)
+                        : withoutRole(user, key, session, pace));
+    }
+
+    private CompletableFuture<Caller> withoutRole(
+            User user, KeyPermissions key, StsSession session, UserThrottle pace) {
         if (session.web() == null) {
             return ofUser(user, key, session, pace);
         }
@@ -112,6 +110,17 @@ public final class CallerResolver {
         return requester(identity, "", List.of(claimed), session, pace)
                 .thenApply(
                         requester -> new Caller(requester, key, "", user, user, user.id(), session, new TreeMap<>()));
+    }
+
+    /** Returns the user of a key like {@link #user(String)}, and also fails if the key's session has been revoked. */
+    public CompletableFuture<User> user(UserSecretKey key) {
+        String token = key.sessionToken();
+        return user(key.user())
+                .thenCompose(user -> token == null
+                        ? owner(user.account(), user).thenApply(unused -> user)
+                        : sessions.open(token)
+                                .thenCompose(session -> ofSession(user, session, UserThrottle.NONE))
+                                .thenApply(unused -> user));
     }
 
     /** Returns the user who has signed a request. Fails if the user does not exist any more or is suspended. */
@@ -131,7 +140,7 @@ public final class CallerResolver {
                 : new Identity.AccountMembership(
                         account, AccountRegistry.path(user), user.displayName(), AccountRegistry.isRoot(user));
         String id = user.id().substring(user.id().indexOf('$') + 1);
-        Identity identity = new Identity.User(user.tenant(), id, member);
+        Identity identity = new Identity.User(user.tenant(), id, member, user.incarnation());
         IamEntityRegistry<IamGroup> all = IamEntityRegistry.groups(gateway).paced(pace);
 
         return all.findAll(IamGroup.of(user))
@@ -151,20 +160,18 @@ public final class CallerResolver {
     }
 
     private CompletableFuture<Caller> ofRole(
-            User user, KeyPermissions key, StsSession session, StsSession.AssumedRole assumed, UserThrottle pace) {
-        return IamEntityRegistry.roles(gateway).paced(pace).find(assumed.id()).thenCompose(found -> {
-            Role role = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(found);
-            Identity identity = new Identity.RoleSession(
-                    role.tenant(), role.account(), role.path(), role.name(), assumed.session());
-            SortedMap<String, String> tags = new TreeMap<>(role.tags());
-            tags.putAll(assumed.tags());
-            String id = role.id() + ":" + assumed.session();
-            return requester(identity, role.tenant(), List.of(role.policies()), session, pace)
-                    .thenCombine(
-                            owner(role.account(), user),
-                            (requester, owner) ->
-                                    new Caller(requester, key, role.tenant(), user, owner, id, session, tags));
-        });
+            User user, KeyPermissions key, StsSession session, Role role, UserThrottle pace) {
+        StsSession.AssumedRole assumed = Objects.requireNonNull(session.role());
+        Identity identity = new Identity.RoleSession(
+                role.tenant(), role.account(), role.path(), role.name(), assumed.session(), role.id());
+        SortedMap<String, String> tags = new TreeMap<>(role.tags());
+        tags.putAll(assumed.tags());
+        String id = role.id() + ":" + assumed.session();
+        return requester(identity, role.tenant(), List.of(role.policies()), session, pace)
+                .thenCombine(
+                        owner(role.account(), user),
+                        (requester, owner) ->
+                                new Caller(requester, key, role.tenant(), user, owner, id, session, tags));
     }
 
     private static List<String> limits(@Nullable StsSession session) {
@@ -215,8 +222,10 @@ public final class CallerResolver {
     private CompletableFuture<User> owner(@Nullable String account, User user) {
         return account == null
                 ? CompletableFuture.completedFuture(user)
-                : new AccountRegistry(gateway)
-                        .find(account)
-                        .thenApply(found -> S3Error.ACCOUNT_PROBLEM.throwIfNull(found, "The account does not exist."));
+                : new AccountRegistry(gateway).find(account).thenApply(found -> {
+                    User owner = S3Error.ACCOUNT_PROBLEM.throwIfNull(found, "The account does not exist.");
+                    S3Error.USER_SUSPENDED.throwIf(owner.suspended());
+                    return owner;
+                });
     }
 }

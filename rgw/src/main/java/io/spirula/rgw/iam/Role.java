@@ -1,6 +1,8 @@
 package io.spirula.rgw.iam;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.policy.PrincipalBindings;
 import java.util.Locale;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param createdMs the time of creation in milliseconds since 1970
  * @param trustPolicy the policy that says who may assume the role
  * @param maxSessionSeconds how long a session may last
+ * @param sessionEpoch the random value that all valid sessions carry; null until the first revocation
+ * @param trustBindings the stored {@link PrincipalBindings} of the trust policy; null if there are none
  */
 public record Role(
         String id,
@@ -25,7 +29,10 @@ public record Role(
         String description,
         int maxSessionSeconds,
         IdentityPolicies policies,
-        SortedMap<String, String> tags)
+        SortedMap<String, String> tags,
+        // 0.1.0 cannot delete a role whose JSON has fields that it does not know.
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String sessionEpoch,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String trustBindings)
         implements IamEntityRegistry.IamEntity {
     /** Returns the unique lookup key of a role, which consists of its account or tenant and its name. */
     public static String key(String owner, String name) {
@@ -46,23 +53,88 @@ public record Role(
         return Arn.ofIam(owner(), "role" + path + name);
     }
 
-    public Role withTrustPolicy(String other) {
+    public Role withTrustPolicy(String other, PrincipalBindings bindings) {
         return new Role(
-                id, tenant, account, path, name, createdMs, other, description, maxSessionSeconds, policies, tags);
+                id,
+                tenant,
+                account,
+                path,
+                name,
+                createdMs,
+                other,
+                description,
+                maxSessionSeconds,
+                policies,
+                tags,
+                sessionEpoch,
+                bindings.toStored());
+    }
+
+    Role withSessionEpoch(String other) {
+        return new Role(
+                id,
+                tenant,
+                account,
+                path,
+                name,
+                createdMs,
+                trustPolicy,
+                description,
+                maxSessionSeconds,
+                policies,
+                tags,
+                other,
+                trustBindings);
     }
 
     public Role withDescription(String other, int newMaxSessionSeconds) {
         return new Role(
-                id, tenant, account, path, name, createdMs, trustPolicy, other, newMaxSessionSeconds, policies, tags);
+                id,
+                tenant,
+                account,
+                path,
+                name,
+                createdMs,
+                trustPolicy,
+                other,
+                newMaxSessionSeconds,
+                policies,
+                tags,
+                sessionEpoch,
+                trustBindings);
     }
 
     public Role withPolicies(IdentityPolicies other) {
         return new Role(
-                id, tenant, account, path, name, createdMs, trustPolicy, description, maxSessionSeconds, other, tags);
+                id,
+                tenant,
+                account,
+                path,
+                name,
+                createdMs,
+                trustPolicy,
+                description,
+                maxSessionSeconds,
+                other,
+                tags,
+                sessionEpoch,
+                trustBindings);
     }
 
     public Role withTags(SortedMap<String, String> all) {
         return new Role(
-                id, tenant, account, path, name, createdMs, trustPolicy, description, maxSessionSeconds, policies, all);
+                id,
+                tenant,
+                account,
+                path,
+                name,
+                createdMs,
+                trustPolicy,
+                description,
+                maxSessionSeconds,
+                policies,
+                all,
+                sessionEpoch,
+                trustBindings);
     }
 }

@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param subuser the subuser who asked for them; empty or null if the user itself did
  * @param expiresMs the end of the session in milliseconds since 1970
  * @param role the role that the user has assumed; null for GetSessionToken
- * @param parentKey the {@link #fingerprint} of the key with which the session ends; null if it outlives keys
+ * @param parentKey the {@link #fingerprint} of the permanent key that has started the session or its chain; null for
+ *     web identities, and in most tokens of 0.1.0
  * @param web the identity from an OpenID Connect provider; null if a signed request asked for the session
+ * @param lineage null in tokens of 0.1.0, which ignores it; read it with {@link SessionLineage#of}
  */
 public record StsSession(
         String accessKey,
@@ -28,7 +30,8 @@ public record StsSession(
         long expiresMs,
         @Nullable AssumedRole role,
         @Nullable String parentKey,
-        @Nullable WebUser web) {
+        @Nullable WebUser web,
+        @Nullable SessionLineage lineage) {
     /**
      * A role in one session.
      *

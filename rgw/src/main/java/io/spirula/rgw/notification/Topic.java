@@ -25,6 +25,9 @@ public record Topic(String region, String tenant, String name, String owner, Map
     /** The attribute with the policy that lets other users send events to the topic. */
     public static final String POLICY = "Policy";
 
+    /** The attribute with the bindings of the policy's principals. Clients can neither read nor set it. */
+    public static final String POLICY_BINDINGS = "PolicyBindings";
+
     /** The attribute with the number of seconds after which an event that cannot be delivered is discarded. */
     public static final String TIME_TO_LIVE = "time_to_live";
 

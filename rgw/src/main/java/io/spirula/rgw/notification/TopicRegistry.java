@@ -2,15 +2,23 @@ package io.spirula.rgw.notification;
 
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.LoopStep;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.NamedDocumentStore;
+import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The topics of all tenants. */
@@ -21,6 +29,7 @@ public record TopicRegistry(NamedDocumentStore settings) {
     static final int MAX_OWNED = 1000;
 
     private static final int ATTEMPTS = 100;
+    private static final int PAGE = 32;
 
     public TopicRegistry(GatewayStorageLayer gateway) {
         this(gateway.settings());
@@ -68,7 +77,7 @@ public record TopicRegistry(NamedDocumentStore settings) {
 
     /** Stores a change together with the new number of the owner's topics. */
     private CompletableFuture<Boolean> commit(NamedDocumentStore.Edit change, String owner, int added) {
-        String name = "count-" + UriEncoding.encode(owner); // Without a slash, it is not the key of any topic.
+        String name = counter(owner);
         return settings.find(KIND, name).thenCompose(stored -> {
             int count = (stored == null ? 0 : Integer.parseInt(stored)) + added;
             S3Error.LIMIT_EXCEEDED.throwIf(count > MAX_OWNED, "A user can have up to " + MAX_OWNED + " topics.");
@@ -94,6 +103,55 @@ public record TopicRegistry(NamedDocumentStore settings) {
                             && page.lastEntry().getKey().startsWith(prefix);
                     return more ? LoopStep.next(page.lastEntry().getKey()) : LoopStep.last(found);
                 }));
+    }
+
+    /**
+     * Removes the topics of a user or an account that is being deleted. The rules of buckets are detached from them
+     * first, so that a later user with the same ID cannot receive the events.
+     */
+    public CompletableFuture<Void> removeAllOf(User owner, BucketRegistry buckets) {
+        return settings.find(KIND, counter(owner.id()))
+                .thenCompose(count -> count == null
+                        ? CompletableFuture.allOf()
+                        : buckets.each(bucket -> detach(bucket, owner.id(), buckets))
+                                .thenCompose(x -> removeTopics(owner)));
+    }
+
+    private static CompletableFuture<Bucket> detach(Bucket bucket, String owner, BucketRegistry buckets) {
+        Pattern entry = Pattern.compile("=" + Pattern.quote(UriEncoding.encode(owner)) + "(?=&|$)");
+        Function<Bucket, Matcher> entries =
+                of -> entry.matcher(of.documents().getOrDefault(NotificationRule.OWNERS, ""));
+        return entries.apply(bucket).find()
+                ? buckets.update(
+                        bucket,
+                        now -> now.withDocument(
+                                NotificationRule.OWNERS, entries.apply(now).replaceAll("=")))
+                : CompletableFuture.completedFuture(bucket);
+    }
+
+    /** Searches all tenants, because a user can create topics in the tenant of a role. */
+    private CompletableFuture<Void> removeTopics(User owner) {
+        return AsyncLoop.follow(
+                "",
+                after -> settings.list(KIND, after, PAGE)
+                        .thenCompose(page -> AsyncLoop.each(
+                                        page.entrySet(),
+                                        entry -> removeIfOwned(entry.getKey(), entry.getValue(), owner.id()))
+                                .thenApply(x ->
+                                        Optional.ofNullable(page.lastEntry()).map(Map.Entry::getKey))));
+    }
+
+    private CompletableFuture<Void> removeIfOwned(String key, String document, String owner) {
+        int slash = key.lastIndexOf('/');
+        Arn arn = slash < 0 ? null : arn(key.substring(0, slash), key.substring(slash + 1));
+        return arn != null && Topic.of(arn, document).owner().equals(owner)
+                ? update(arn, now -> now != null && now.owner().equals(owner) ? null : now)
+                : CompletableFuture.allOf();
+    }
+
+    /** Returns the name of the document with the number of an owner's topics. Unlike a topic's key, it has no slash. */
+    private static String counter(String owner) {
+        return "count-" + UriEncoding.encode(owner);
     }
 
     private static String key(Arn arn) {

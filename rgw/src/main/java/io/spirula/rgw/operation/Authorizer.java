@@ -3,6 +3,7 @@ package io.spirula.rgw.operation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.AccessControlList;
@@ -14,6 +15,7 @@ import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.policy.PolicyCache;
+import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PublicAccessBlock;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +30,9 @@ public final class Authorizer {
     /** The name of the bucket attribute that holds the bucket policy in JSON. */
     public static final String POLICY = "policy";
 
+    /** The name of the bucket attribute that holds the {@link PrincipalBindings} of the bucket policy. */
+    public static final String POLICY_BINDINGS = "policy-bindings";
+
     /**
      * The name of the bucket attribute that records {@code x-amz-confirm-remove-self-bucket-access}. If it is set, the
      * bucket policy can stop even the bucket's owner from reading or changing the policy.
@@ -39,6 +44,9 @@ public final class Authorizer {
 
     /** The name of the bucket attribute that holds the {@link ObjectOwnership} setting. */
     public static final String OWNERSHIP_CONTROLS = "ownershipControls";
+
+    /** The name of the bucket attribute with the name and the ID of the bucket that was chosen for its log. */
+    private static final String LOG_TARGET = "logging-target";
 
     private final PolicyCache policies = new PolicyCache();
 
@@ -100,8 +108,18 @@ public final class Authorizer {
         });
     }
 
+    /** Returns a bucket whose log no stranger can take over by reusing the name of its target; null lifts that. */
+    public static Bucket withLogTarget(Bucket source, @Nullable Bucket target) {
+        return source.withDocument(LOG_TARGET, target == null ? null : target.qualifiedName() + " " + target.id());
+    }
+
     /** Returns whether a bucket lets the logging service write the log of another one, outside of any request. */
     public boolean acceptsLogs(Bucket target, Bucket source, String prefix) {
+        String chosen = source.documents().getOrDefault(LOG_TARGET, "");
+        boolean isRecreated = chosen.startsWith(target.qualifiedName() + " ") && !chosen.endsWith(" " + target.id());
+        if (isRecreated && !source.owner().equals(target.owner())) {
+            return false;
+        }
         ConditionContext context = new ConditionContext()
                 .add(
                         "aws:SourceArn",
@@ -121,7 +139,7 @@ public final class Authorizer {
         IdentityWithPolicies requester = call.caller().requester();
         return !call.caller().isAdministrator()
                 && requester.needsAcl(
-                        settings(call.bucket()),
+                        settings(call.bucket(), requester.identity()),
                         call.versioned(action),
                         call.target().arn(),
                         ConditionContextBuilder.of(call, action));
@@ -129,16 +147,25 @@ public final class Authorizer {
 
     /** Returns the settings of a bucket that decide who may use it. */
     public BucketAccessSettings settings(Bucket bucket) {
+        return settings(bucket, Caller.ANONYMOUS.identity());
+    }
+
+    /** Returns the settings without the policy's grants to earlier holders of an identity's names. */
+    BucketAccessSettings settings(Bucket bucket, Identity identity) {
+        PrincipalBindings bindings = PrincipalBindings.ofStored(bucket.document(POLICY_BINDINGS));
         String policy = bucket.document(POLICY);
         String block = bucket.document(PUBLIC_ACCESS_BLOCK);
         String ownership = bucket.document(OWNERSHIP_CONTROLS);
         return new BucketAccessSettings(
                 AccessControlList.ofStored(bucket.acl(), bucket.owner()),
-                policy == null ? null : policies.ofBucket(policy, bucket.tenant(), bucket.name()),
+                policy == null
+                        ? null
+                        : policies.ofBucket(policy, bucket.tenant(), bucket.name())
+                                .forIdentity(identity, bindings),
                 bucket.document(POLICY_BINDS_OWNER) != null,
                 block == null ? PublicAccessBlock.NONE : PublicAccessBlock.of(block),
                 ownership == null
-                        ? ObjectOwnership.OBJECT_WRITER
+                        ? DefaultOwnership.of(bucket).ownership()
                         : Objects.requireNonNull(ObjectOwnership.named(ownership)));
     }
 }

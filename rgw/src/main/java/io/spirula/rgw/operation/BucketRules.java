@@ -117,7 +117,7 @@ record BucketRules(RequestContext call) {
     }
 
     private BucketAccessSettings settings() {
-        return call.access().settings(call.bucket());
+        return call.access().settings(call.bucket(), requester().identity());
     }
 
     private ConditionContext conditions() {

@@ -17,6 +17,7 @@ import io.spirula.rgw.policy.IdentityWithPolicies;
 import io.spirula.rgw.policy.OperationMask;
 import io.spirula.rgw.policy.PolicyDecision;
 import io.spirula.rgw.policy.PolicyDocument;
+import io.spirula.rgw.policy.PrincipalBindings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,7 @@ record IdentityRules(RequestContext call) {
         PolicyDecision decision = policy.isEmpty()
                 ? PolicyDecision.PASS
                 : PolicyDocument.ofTopic(policy)
+                        .forIdentity(caller.identity(), new PrincipalBindings(topic.attribute(Topic.POLICY_BINDINGS)))
                         .evaluate(caller.identity(), action, topic.arn(), ConditionContextBuilder.of(call));
         return decision == PolicyDecision.ALLOW || decision == PolicyDecision.PASS && owns;
     }
@@ -131,7 +133,10 @@ record IdentityRules(RequestContext call) {
         Identity web = right.webIdentity();
         IdentityWithPolicies requester =
                 web == null ? call.caller().requester() : new IdentityWithPolicies(web, List.of(), List.of());
-        PolicyDocument trust = PolicyDocument.ofRole(right.role().trustPolicy());
+        PolicyDocument trust = PolicyDocument.ofRole(right.role().trustPolicy())
+                .forIdentity(
+                        requester.identity(),
+                        PrincipalBindings.ofStored(right.role().trustBindings()));
         return requester.isTrusted(trust, right.action(), right.resource(), right.conditions())
                 ? null
                 : Authorizer.notTrusted(call, right.resource());

@@ -18,6 +18,8 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.iam.Caller;
+import io.spirula.rgw.iam.IamEntityRegistry;
+import io.spirula.rgw.iam.PrincipalBinder;
 import io.spirula.rgw.message.BufferedBody;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
@@ -25,6 +27,8 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.EvaluationBudget;
+import io.spirula.rgw.policy.PrincipalBindings;
+import io.spirula.rgw.policy.PrincipalName;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.store.WriteForwardingTable;
@@ -172,6 +176,7 @@ public record RequestContext(
                                 "encryption",
                                 "object-lock",
                                 Authorizer.OWNERSHIP_CONTROLS,
+                                DefaultOwnership.DOCUMENT,
                                 Authorizer.PUBLIC_ACCESS_BLOCK),
                 "The bucket's settings have changed during the request. Please send it again.");
     }
@@ -188,6 +193,11 @@ public record RequestContext(
     /** Returns the store of IAM entities and topics. Each change of one passes {@link #confirmRights}. */
     public NamedDocumentStore settings() {
         return new NamedDocumentStore(guarded(gateway.settings().table()));
+    }
+
+    /** Binds the names in a new ACL or policy to the users and roles that have them now. */
+    public CompletableFuture<PrincipalBindings> bind(List<PrincipalName> names) {
+        return new PrincipalBinder(users(), IamEntityRegistry.roles(gateway).paced(pace)).bind(names);
     }
 
     private Table guarded(Table table) {

@@ -29,7 +29,14 @@ public record BucketAccessSettings(
         if (ownership == ObjectOwnership.BUCKET_OWNER_ENFORCED) {
             return AccessControlList.ofPrivate(owner());
         }
-        return block.ignorePublicAcls() ? of.withoutPublicGrants() : of;
+        return owned(block.ignorePublicAcls() ? of.withoutPublicGrants() : of);
+    }
+
+    /**
+     * Returns an object's ACL with its present owner, also if it is older than {@link ObjectOwnership#BUCKET_OWNER}.
+     */
+    public AccessControlList owned(AccessControlList stored) {
+        return ownership == ObjectOwnership.BUCKET_OWNER ? stored.transferredTo(owner()) : stored;
     }
 
     /**

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** The policy condition keys that the gateway supports. A statement with any other key would never take effect. */
 final class ConditionKeys {
     private static final Pattern OF_REQUESTS = anyOf("""
-            aws:(CurrentTime|EpochTime|Referer|ResourceAccount|SecureTransport|UserAgent|userid|username)
+            aws:(CurrentTime|EpochTime|Referer|ResourceAccount|SecureTransport|TokenIssueTime|UserAgent|userid|username)
             aws:Principal(Account|Arn|IsAWSService|Type|Tag/.+) aws:Source(Account|Arn|Ip) sts:authentication
             s3:(authType|delimiter|if-match|if-none-match|max-keys|prefix|signatureAge|signatureversion|VersionId)
             s3:(ExistingObjectTag/.+|ObjectCreationOperation|RequestObjectTag(Keys|/.+)|ResourceAccount|x-amz-.+)

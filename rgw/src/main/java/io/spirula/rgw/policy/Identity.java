@@ -22,6 +22,11 @@ public sealed interface Identity {
         return false;
     }
 
+    /** Returns a value that distinguishes a user or a role from a deleted one of the same name; otherwise empty. */
+    default String incarnation() {
+        return "";
+    }
+
     default boolean owns(String ownerId) {
         return canonicalIds().contains(ownerId);
     }
@@ -30,7 +35,11 @@ public sealed interface Identity {
     record Anonymous() implements Identity {}
 
     /** An RGW user. The tenant is empty for the default tenant; {@code member} is null outside IAM accounts. */
-    record User(String tenant, String id, @Nullable AccountMembership member) implements Identity {
+    record User(String tenant, String id, @Nullable AccountMembership member, String incarnation) implements Identity {
+        public User(String tenant, String id, @Nullable AccountMembership member) {
+            this(tenant, id, member, "");
+        }
+
         @Override
         public Set<String> canonicalIds() {
             String canonical = tenant.isEmpty() ? id : tenant + "$" + id;
@@ -52,8 +61,13 @@ public sealed interface Identity {
     record AccountMembership(String account, String path, String name, boolean root) {}
 
     /** Temporary credentials of a role. The account is null for roles that belong to a tenant only. */
-    record RoleSession(String tenant, @Nullable String account, String path, String role, String session)
+    record RoleSession(
+            String tenant, @Nullable String account, String path, String role, String session, String incarnation)
             implements Identity {
+        public RoleSession(String tenant, @Nullable String account, String path, String role, String session) {
+            this(tenant, account, path, role, session, "");
+        }
+
         @Override
         public Set<String> canonicalIds() {
             return Stream.ofNullable(account).collect(Collectors.toSet());

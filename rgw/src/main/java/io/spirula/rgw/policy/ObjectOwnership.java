@@ -10,8 +10,10 @@ public enum ObjectOwnership {
     BUCKET_OWNER_ENFORCED("BucketOwnerEnforced"),
     /** The bucket's owner owns the objects that are written with the ACL bucket-owner-full-control. */
     BUCKET_OWNER_PREFERRED("BucketOwnerPreferred"),
-    /** The writer owns an object. Applies to buckets without ownership controls. */
-    OBJECT_WRITER("ObjectWriter");
+    /** The writer owns an object. */
+    OBJECT_WRITER("ObjectWriter"),
+    /** The bucket's owner owns every object, and ACLs work. S3 has no such control, so this can only be a default. */
+    BUCKET_OWNER("BucketOwner");
 
     private final String text;
 
@@ -21,7 +23,8 @@ public enum ObjectOwnership {
 
     /** Returns the ownership setting with an S3 name such as {@code ObjectWriter}, or null if there is none. */
     public static @Nullable ObjectOwnership named(String name) {
-        return EnumLookup.find(values(), ObjectOwnership::toString, name);
+        ObjectOwnership found = EnumLookup.find(values(), ObjectOwnership::toString, name);
+        return found == BUCKET_OWNER ? null : found;
     }
 
     /**
@@ -38,7 +41,7 @@ public enum ObjectOwnership {
         }
         return this == BUCKET_OWNER_ENFORCED || this == BUCKET_OWNER_PREFERRED && toBucketOwner
                 ? AccessControlList.ofPrivate(bucketOwner)
-                : requested.forOwner(writer, bucketOwner);
+                : requested.forOwner(this == BUCKET_OWNER ? bucketOwner : writer, bucketOwner);
     }
 
     /**

@@ -78,6 +78,27 @@ public final class PolicyDocument {
         return this;
     }
 
+    /** Returns the users and roles that the policy names. */
+    public List<PrincipalName> principalNames() {
+        return statements.stream()
+                .flatMap(statement -> statement.principals().members().stream())
+                .flatMap(principal -> PrincipalName.of(principal).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the policy that applies to an identity: without the grants to earlier holders of its names. */
+    public PolicyDocument forIdentity(Identity identity, PrincipalBindings bindings) {
+        List<PrincipalName> reused = bindings.reusedBy(identity);
+        return reused.isEmpty()
+                ? this
+                : new PolicyDocument(
+                        text,
+                        statements.stream()
+                                .map(statement -> statement.withoutGrantsTo(reused))
+                                .toList());
+    }
+
     /** Returns the document as the client sent it. */
     public String text() {
         return text;

@@ -28,6 +28,19 @@ record Statement(
         }
     }
 
+    /** Returns this statement without the Allow, or the exemption from a Deny, that it has for some names. */
+    Statement withoutGrantsTo(List<PrincipalName> names) {
+        if ((effect == PolicyDecision.ALLOW) == principals.inverted()) {
+            return this;
+        }
+        List<Principal> others = principals.members().stream()
+                .filter(principal ->
+                        PrincipalName.of(principal).filter(names::contains).isEmpty())
+                .toList();
+        return new Statement(
+                sid, effect, new ElementMatcher<>(principals.inverted(), others), actions, resources, conditions);
+    }
+
     /** Returns the cost of searching the actions and the principals: see {@link EvaluationBudget}. */
     long steps() {
         return actions.members().size()

@@ -143,4 +143,14 @@ class PostPolicyTest {
 
         assertThat(Requests.error(() -> send(form, "b"))).isEqualTo("AccessDenied");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "content-type, 'image/png, image/gif', true",
+        "content-type, 'image/png,text/plain', false",
+        "x-amz-meta-a, 'image/png,text/plain', true"
+    })
+    void eachContentTypeOfAListMustHaveThePrefix(String field, String value, boolean holds) {
+        assertThat(new PostPolicy.Condition(field, "image/", true).holds(value)).isEqualTo(holds);
+    }
 }

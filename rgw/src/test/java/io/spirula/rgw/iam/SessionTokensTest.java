@@ -376,6 +376,13 @@ class SessionTokensTest {
         iam.allow("alice", "users");
         String bob = "/admin/user?uid=bob&display-name=Bob&access-key=bob&secret-key=secret-of-bob";
         for (int round = 0; round < 2; round++) {
+            iam.run(
+                    "alice",
+                    "UpdateAssumeRolePolicy",
+                    "RoleName",
+                    "reader",
+                    "PolicyDocument",
+                    trust("arn:aws:iam:::user/bob"));
             List<Credentials> sessions = List.of(credentials(iam.run("bob", "GetSessionToken")), assume("bob"));
             sessions.forEach(
                     session -> assertThat(send(session, "GET", "/").status()).isEqualTo(200));

@@ -46,6 +46,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /** A gateway in memory on a clock of its own. Requests are signed and passed to it without a socket. */
 public final class S3Fixture {
@@ -297,12 +298,19 @@ public final class S3Fixture {
 
     /** Returns the path and the query of a URL with which alice lets others read an object for an hour. */
     public String presign(String path) {
+        return presign("alice", null, "GET", path);
+    }
+
+    /** Returns the path and the query of a URL that is valid for an hour. */
+    public String presign(String user, @Nullable String token, String method, String path) {
         String time = TIME.format(now);
         String scope = time.substring(0, 8) + "/us-east-1/s3/aws4_request";
-        String query = "X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=" + UriEncoding.encode("alice/" + scope)
-                + "&X-Amz-Date=" + time + "&X-Amz-Expires=3600&X-Amz-SignedHeaders=host";
-        String text = String.join("\n", "GET", path, query, "host:localhost\n", "host", "UNSIGNED-PAYLOAD");
-        return path + "?" + query + "&X-Amz-Signature=" + signature("alice", time, scope, text);
+        String query = "X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=" + UriEncoding.encode(user + "/" + scope)
+                + "&X-Amz-Date=" + time + "&X-Amz-Expires=3600"
+                + (token == null ? "" : "&X-Amz-Security-Token=" + UriEncoding.encode(token))
+                + "&X-Amz-SignedHeaders=host";
+        String text = String.join("\n", method, path, query, "host:localhost\n", "host", "UNSIGNED-PAYLOAD");
+        return path + "?" + query + "&X-Amz-Signature=" + signature(user, time, scope, text);
     }
 
     private String signature(String user, String time, String scope, String text) {

@@ -64,6 +64,7 @@ public final class RadosgwAdmin {
 
     static {
         UserCommands.addTo(COMMANDS);
+        AccessCommands.addTo(COMMANDS);
         BucketCommands.addTo(COMMANDS);
         COMMANDS.put(ImportCommand.NAME, ImportCommand::run);
         QuotaAndRateLimitCommands.addTo(COMMANDS);

@@ -17,6 +17,7 @@ import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.s3.bucket.CreateBucket;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ final class BucketImport {
         Bucket draft = new Bucket(
                 owner.tenant(), name, "", owner.id(), Instant.EPOCH, Versioning.OFF, false, Bytes.EMPTY, Map.of());
         Bucket found = S3Error.NO_SUCH_BUCKET.throwIfNull(context.await(() -> gateway.buckets()
-                .create(gateway.replication().locate(draft, ""))
+                .create(gateway.replication().locate(DefaultOwnership.BUCKET_OWNER.storedIn(draft), ""))
                 .thenCompose(_ -> gateway.buckets().find(owner.tenant(), name))));
         S3Error.BUCKET_ALREADY_EXISTS.throwUnless(
                 found.owner().equals(owner.id()), "The bucket belongs to another user here.");

@@ -332,6 +332,7 @@ class ImportCommandTest {
                 .contains("acl: it is not imported")
                 .endsWith("= 0");
         assertThat(target.get("/new?policy")).contains(":::new/*");
+        assertThat(target.admin("ownership get --bucket=new")).contains("bucket-owner");
         source.ok("DELETE", "/bkt?policy", "");
         assertThat(run("--source-bucket=bkt --bucket=new")).endsWith("= 0");
         assertThat(target.send("GET", "/new?policy", "", Map.of()).status()).isEqualTo(404);

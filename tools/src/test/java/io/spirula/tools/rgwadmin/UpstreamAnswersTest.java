@@ -570,4 +570,15 @@ class UpstreamAnswersTest {
         assertThat(run("sync info --bucket=photos"))
                 .contains("\"dests\":[{\"id\":\"all\",\"source\":{\"zone\":\"east\"");
     }
+
+    /** Upstream Ceph lacks these commands. */
+    @Test
+    void sessionsAreRevokedAndTheOwnerOfObjectsIsChosen() throws IOException {
+        run("user create --uid=s --display-name=S");
+        assertThat(run("user revoke-sessions --uid=s")).startsWith("ended the sessions of s;");
+        assertThat(run("role revoke-sessions --role-name=none")).contains("There is no role none");
+        assertThat(run("ownership get")).contains("\"uploader\"");
+        assertThat(run("ownership set --object-owner=nobody")).endsWith("= 22\n");
+        assertThat(run("ownership set --object-owner=bucket-owner")).contains("\"bucket-owner\"");
+    }
 }

@@ -13,6 +13,7 @@ import io.spirula.rgw.operation.Right;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Handles {@code /admin/user}: users and their keys, subusers, capabilities and quotas. */
@@ -20,9 +21,10 @@ record UserApi(AdminApiRequest call) {
     CompletableFuture<Response> run() {
         UserAdmin users = call.users();
         AdminParameters parameters = call.parameters();
-        String part = call.has("quota")
-                ? "quota"
-                : call.has("key") ? "key" : call.has("subuser") ? "subuser" : call.has("caps") ? "caps" : "";
+        String part = Stream.of("quota", "key", "subuser", "caps", "revoke-sessions")
+                .filter(call::has)
+                .findFirst()
+                .orElse("");
         if (part.isEmpty() && List.of("PUT", "POST").contains(call.request().method())) {
             checkFlags();
         }
@@ -33,6 +35,7 @@ record UserApi(AdminApiRequest call) {
             case "PUT " -> users.create(call.withGeneratedKey().parameters()).thenApply(user -> document(user, null));
             case "POST " -> users.modify(parameters).thenApply(user -> document(user, null));
             case "DELETE " -> users.remove(parameters).thenApply(AdminApiRequest::done);
+            case "POST revoke-sessions" -> users.revokeSessions(parameters).thenApply(AdminApiRequest::done);
             case "PUT key" -> users.addKey(call.withGeneratedKey().parameters()).thenApply(user -> part(user, part));
             case "DELETE key" -> users.removeKey(parameters).thenApply(AdminApiRequest::done);
             case "PUT subuser" -> users.subusers().create(parameters).thenApply(user -> part(user, part));

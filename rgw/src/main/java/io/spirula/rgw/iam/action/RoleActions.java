@@ -12,6 +12,7 @@ import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.PolicyDocument;
+import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,10 +49,7 @@ final class RoleActions {
                 Action.UPDATE_ROLE,
                 request -> update(request, RoleActions::described)
                         .thenApply(x -> request.answer(xml -> {}))); // The only change whose response has a result.
-        actions.add(
-                "UpdateAssumeRolePolicy",
-                Action.MODIFY_ROLE_TRUST_POLICY,
-                request -> update(request, (form, role) -> role.withTrustPolicy(trustPolicy(form, "PolicyDocument"))));
+        actions.add("UpdateAssumeRolePolicy", Action.MODIFY_ROLE_TRUST_POLICY, RoleActions::updateTrust);
         actions.add("DeleteRole", Action.DELETE_ROLE, RoleActions::delete);
         actions.add("ListRoles", Action.LIST_ROLES, RoleActions::list);
         actions.add("TagRole", Action.TAG_ROLE, request -> update(request, RoleActions::tagged));
@@ -85,12 +83,25 @@ final class RoleActions {
         xml.text("Key", tag.getKey()).text("Value", tag.getValue());
     }
 
-    private static String trustPolicy(IamRequest request, String parameter) {
+    private static CompletableFuture<Response> updateTrust(IamRequest request) {
+        return find(request)
+                .thenCompose(role -> {
+                    PolicyDocument trust = trustPolicy(request, "PolicyDocument");
+                    return bind(request, trust)
+                            .thenCompose(bindings -> request.roles()
+                                    .update(role.id(), now -> now.withTrustPolicy(trust.text(), bindings)));
+                })
+                .thenApply(x -> request.done());
+    }
+
+    private static CompletableFuture<PrincipalBindings> bind(IamRequest request, PolicyDocument trust) {
+        return request.call().bind(trust.principalNames());
+    }
+
+    private static PolicyDocument trustPolicy(IamRequest request, String parameter) {
         S3Error.LIMIT_EXCEEDED.throwIf(
                 request.required(parameter).length() > MAX_TRUST_POLICY, "The trust policy is too long.");
-        return PolicyDocument.ofRole(request.required(parameter))
-                .requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT)
-                .text();
+        return PolicyDocument.ofRole(request.required(parameter)).requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
     }
 
     static String description(IamRequest request, String otherwise) {
@@ -115,12 +126,14 @@ final class RoleActions {
                 description(request, ""),
                 duration(request, MIN_SESSION_SECONDS),
                 IdentityPolicies.NONE,
-                request.tags(MAX_TAGS));
+                request.tags(MAX_TAGS),
+                null,
+                null);
         request.authorize(role.arn(), CAPABILITY);
         if (!role.tags().isEmpty()) {
             request.call().require(new Right.NotDeniedOnNew(Action.TAG_ROLE, role.arn()));
         }
-        trustPolicy(request, "AssumeRolePolicyDocument");
+        PolicyDocument trust = trustPolicy(request, "AssumeRolePolicyDocument");
         return request.roles()
                 .list(role.owner(), Role::id)
                 .thenCompose(roles -> {
@@ -130,8 +143,9 @@ final class RoleActions {
                     } else {
                         S3Error.LIMIT_EXCEEDED.throwIf(roles.size() >= MAX_OF_TENANT);
                     }
-                    return request.roles().create(role);
+                    return bind(request, trust);
                 })
+                .thenCompose(bindings -> request.roles().create(role.withTrustPolicy(trust.text(), bindings)))
                 .thenApply(created -> request.answer("Role", created, RoleActions::write));
     }
 

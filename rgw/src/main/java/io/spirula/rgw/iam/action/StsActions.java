@@ -7,6 +7,7 @@ import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.iam.Caller;
 import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.Role;
+import io.spirula.rgw.iam.SessionLineage;
 import io.spirula.rgw.iam.SessionTokens;
 import io.spirula.rgw.iam.StsSession;
 import io.spirula.rgw.message.S3Error;
@@ -36,7 +37,7 @@ final class StsActions {
     private static final Pattern ROLE_ARN = Pattern.compile("[!-~]{1,800}");
     private static final int MIN_SECONDS = 900;
     private static final int USUAL_SECONDS = 3600;
-    private static final int MAX_TOKEN_SECONDS = 129_600;
+    private static final int MAX_TOKEN_SECONDS = (int) SessionLineage.MAX_LIFETIME.toSeconds();
     static final int MAX_SESSION_NAME = 64;
     static final int MAX_SECONDS_WITHOUT_ROLE = 43_200;
     private static final int MAX_POLICY = 2048;
@@ -104,10 +105,11 @@ final class StsActions {
                     ConditionContextBuilder.of(request.call()).add("sts:ExternalId", request.find("ExternalId"));
             requireTrust(request, null, role, tags, context);
             int seconds = seconds(request, role.maxSessionSeconds());
+            SessionLineage lineage = lineage(request, user).through(role, request.nowMs());
             return assumed(request, role, session, tags)
                     .thenCompose(assumed -> answer(
                             request,
-                            session(request, user, seconds, assumed, null, null),
+                            session(request, user, seconds, assumed, lineage, null),
                             xml -> write(xml, role, assumed)));
         });
     }
@@ -117,12 +119,10 @@ final class StsActions {
         request.call().require(new Right.OwnSession(Action.ASSUME_ROLE, UserActions.arn(user)));
         request.call().require(new Right.OwnSession(Action.GET_SESSION_TOKEN, UserActions.arn(user)));
         int seconds = seconds(request, MAX_SECONDS_WITHOUT_ROLE);
-        User.AccessKey parent = S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(
-                user.key(String.valueOf(request.call().sender().accessKey())));
         return withoutRole(request, request.owner(), request.caller().policyTenant())
                 .thenCompose(assumed -> answer(
                         request,
-                        session(request, user, seconds, assumed, StsSession.fingerprint(parent), null),
+                        session(request, user, seconds, assumed, lineage(request, user), null),
                         xml -> write(xml, UserActions.arn(user).toString(), assumed, user.id())));
     }
 
@@ -182,7 +182,9 @@ final class StsActions {
         User user = user(request);
         request.call().require(new Right.OwnSession(Action.GET_SESSION_TOKEN, UserActions.arn(user)));
         return answer(
-                request, session(request, user, seconds(request, MAX_TOKEN_SECONDS), null, null, null), xml -> {});
+                request,
+                session(request, user, seconds(request, MAX_TOKEN_SECONDS), null, lineage(request, user), null),
+                xml -> {});
     }
 
     static int seconds(IamRequest request, int max) {
@@ -195,7 +197,7 @@ final class StsActions {
             User user,
             int seconds,
             StsSession.@Nullable AssumedRole role,
-            @Nullable String parentKey,
+            SessionLineage lineage,
             StsSession.@Nullable WebUser web) {
         User.AccessKey key = request.gateway().newAccessKey();
         return new StsSession(
@@ -204,10 +206,25 @@ final class StsActions {
                 user.id(),
                 user.settings().get(UserSettingNames.INCARNATION),
                 web == null ? request.caller().key().subuser() : "",
-                request.nowMs() + seconds * 1000L,
+                Math.min(lineage.issuedMs() + seconds * 1000L, lineage.chainEndMs()),
                 role,
-                parentKey,
-                web);
+                web == null ? parentKey(request, user) : null,
+                web,
+                lineage);
+    }
+
+    /** Returns the lineage that the credentials of a signed request pass on. */
+    private static SessionLineage lineage(IamRequest request, User user) {
+        StsSession parent = request.caller().session();
+        return parent == null ? SessionLineage.startedBy(user, null, request.nowMs()) : SessionLineage.of(parent);
+    }
+
+    private static @Nullable String parentKey(IamRequest request, User user) {
+        StsSession parent = request.caller().session();
+        return parent != null
+                ? parent.parentKey()
+                : StsSession.fingerprint(S3Error.INVALID_ACCESS_KEY_ID.throwIfNull(
+                        user.key(String.valueOf(request.call().sender().accessKey()))));
     }
 
     static CompletableFuture<Response> answer(IamRequest request, StsSession session, Consumer<XmlWriter> more) {

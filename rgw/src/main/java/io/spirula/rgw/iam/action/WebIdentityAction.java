@@ -16,6 +16,7 @@ import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.iam.IssuerCache;
 import io.spirula.rgw.iam.OidcProvider;
 import io.spirula.rgw.iam.Role;
+import io.spirula.rgw.iam.SessionLineage;
 import io.spirula.rgw.iam.StsSession;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -102,9 +103,10 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
         return StsActions.withoutRole(request, "", "")
                 .thenCompose(assumed -> user(request, "", claims).thenCompose(user -> {
                     String arn = StsActions.arn("", CallerResolver.CLAIMED_ROLE, user.id());
+                    SessionLineage lineage = SessionLineage.startedBy(user, null, request.nowMs());
                     return StsActions.answer(
                             request,
-                            StsActions.session(request, user, seconds, assumed, null, web),
+                            StsActions.session(request, user, seconds, assumed, lineage, web),
                             xml -> StsActions.write(
                                     write(xml, claims, issuers.operator().clientId()), arn, assumed, user.id()));
                 }));
@@ -148,12 +150,17 @@ public record WebIdentityAction(IssuerCache issuers, Executor reactor, BiFunctio
         int seconds = StsActions.seconds(request, role.maxSessionSeconds());
         StsSession.WebUser web =
                 new StsSession.WebUser(List.of(), new TreeMap<>(Map.of(provider.name() + ":sub", claims.subject())));
+        var client = new SessionLineage.ProviderClient(provider.id(), audiences.getFirst());
+        long nowMs = request.nowMs();
         return StsActions.assumed(request, role, session, tags)
-                .thenCompose(assumed -> owner(request, role, claims)
-                        .thenCompose(user -> StsActions.answer(
-                                request,
-                                StsActions.session(request, user, seconds, assumed, null, web),
-                                xml -> StsActions.write(write(xml, claims, audiences.getFirst()), role, assumed))));
+                .thenCompose(assumed -> owner(request, role, claims).thenCompose(user -> {
+                    SessionLineage lineage =
+                            SessionLineage.startedBy(user, client, nowMs).through(role, nowMs);
+                    return StsActions.answer(
+                            request,
+                            StsActions.session(request, user, seconds, assumed, lineage, web),
+                            xml -> StsActions.write(write(xml, claims, audiences.getFirst()), role, assumed));
+                }));
     }
 
     /** Returns the session tags in a token. AWS has an object in their claim, and Ceph an array of such objects. */

@@ -15,7 +15,6 @@ import io.spirula.rgw.policy.Permission;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,13 +29,7 @@ final class AclDocument {
 
     /** Returns the response that shows an ACL, with the display names of its users. */
     static CompletableFuture<Response> write(UserRegistry users, AccessControlList acl) {
-        List<String> ids = new ArrayList<>(List.of(acl.owner()));
-        acl.grants().forEach(grant -> {
-            if (grant.grantee() instanceof Grantee.CanonicalUser user) {
-                ids.add(user.id());
-            }
-        });
-        return OwnerDisplayNames.find(users, ids).thenApply(owners -> {
+        return OwnerDisplayNames.find(users, acl.userIds().toList()).thenApply(owners -> {
             XmlWriter xml = XmlWriter.s3("AccessControlPolicy");
             owners.write(xml, "Owner", acl.owner());
             xml.list("AccessControlList", "Grant", acl.grants(), grant -> {

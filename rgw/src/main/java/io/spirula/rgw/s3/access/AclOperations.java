@@ -17,7 +17,8 @@ public final class AclOperations {
     }
 
     public static CompletableFuture<Response> putOfBucket(RequestContext call) {
-        return RequestedAcl.of(call, call.bucket().owner())
+        return RequestedAcl.replacing(
+                        call, AccessControlList.ofPrivate(call.bucket().owner()))
                 .thenCompose(acl -> call.updateBucket(200, bucket -> {
                     BucketAccessSettings settings = call.access().settings(bucket);
                     settings.ownership().requireAcls();
@@ -27,17 +28,21 @@ public final class AclOperations {
     }
 
     public static CompletableFuture<Response> getOfObject(RequestContext call) {
+        return AclDocument.write(call.users(), ofObject(call));
+    }
+
+    private static AccessControlList ofObject(RequestContext call) {
         ObjectVersion version = call.object();
-        return AclDocument.write(call.users(), AccessControlList.ofStored(version.acl(), version.owner()));
+        return call.access().settings(call.bucket()).owned(AccessControlList.ofStored(version.acl(), version.owner()));
     }
 
     public static CompletableFuture<Response> putOfObject(RequestContext call) {
         BucketAccessSettings settings = call.access().settings(call.bucket());
         settings.ownership().requireAcls();
-        return RequestedAcl.of(call, call.object().owner())
+        return RequestedAcl.replacing(call, ofObject(call))
                 .thenCompose(acl -> {
                     settings.block().requireAllowed(acl);
-                    return call.update(version -> version.withAcl(acl.toStored()));
+                    return call.update(version -> version.withOwner(acl.owner()).withAcl(acl.toStored()));
                 })
                 .thenApply(x -> Response.of(200));
     }

@@ -28,19 +28,22 @@ public final class BucketPolicy {
             PolicyDocument policy = PolicyDocument.ofBucket(
                             body.utf8(), call.bucket().tenant(), call.bucket().name())
                     .requireKnownKeys(S3Error.MALFORMED_POLICY);
-            return call.updateBucket(204, bucket -> {
-                call.access().settings(bucket).block().requireAllowed(policy);
-                return bucket.withDocument(Authorizer.POLICY, policy.text())
-                        .withDocument(Authorizer.POLICY_BINDS_OWNER, bindsOwner ? "true" : null);
-            });
+            return call.bind(policy.principalNames())
+                    .thenCompose(bindings -> call.updateBucket(204, bucket -> {
+                        call.access().settings(bucket).block().requireAllowed(policy);
+                        return bucket.withDocument(Authorizer.POLICY, policy.text())
+                                .withDocument(Authorizer.POLICY_BINDS_OWNER, bindsOwner ? "true" : null)
+                                .withDocument(Authorizer.POLICY_BINDINGS, bindings.toStored());
+                    }));
         });
     }
 
     public static CompletableFuture<Response> delete(RequestContext call) {
         return call.updateBucket(
                 204,
-                bucket ->
-                        bucket.withDocument(Authorizer.POLICY, null).withDocument(Authorizer.POLICY_BINDS_OWNER, null));
+                bucket -> bucket.withDocument(Authorizer.POLICY, null)
+                        .withDocument(Authorizer.POLICY_BINDS_OWNER, null)
+                        .withDocument(Authorizer.POLICY_BINDINGS, null));
     }
 
     /** Handles GetBucketPolicyStatus: reports whether the ACL or the policy makes the bucket public. */

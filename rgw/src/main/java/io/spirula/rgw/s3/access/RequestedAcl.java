@@ -14,6 +14,9 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.BucketAccessSettings;
 import io.spirula.rgw.policy.Grant;
 import io.spirula.rgw.policy.Grantee;
+import io.spirula.rgw.policy.ObjectOwnership;
+import io.spirula.rgw.policy.PrincipalBindings;
+import io.spirula.rgw.policy.PrincipalName;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,30 +30,56 @@ public final class RequestedAcl {
      */
     public static CompletableFuture<AccessControlList> ofUpload(RequestContext call) {
         BucketAccessSettings bucket = call.access().settings(call.bucket());
-        return headers(call).thenApply(headers -> {
+        return headers(call).thenCompose(headers -> {
             AccessControlList acl = bucket.ownership().ofNewObject(headers, call.userId(), bucket.owner());
             bucket.block().requireAllowed(acl);
             if (acl.isShared()) {
-                call.require(new Right.NotDenied(Action.PUT_OBJECT_ACL));
+                // An uploader that does not own the object could otherwise grant itself access to it.
+                call.require(
+                        bucket.ownership() == ObjectOwnership.BUCKET_OWNER
+                                ? new Right.OnTarget(Action.PUT_OBJECT_ACL)
+                                : new Right.NotDenied(Action.PUT_OBJECT_ACL));
             }
-            return acl;
+            return bound(call, acl, bucket.owner());
         });
     }
 
     /** Returns the ACL of a new bucket. Fails if it has grants to others, and a policy denies s3:PutBucketAcl. */
     public static CompletableFuture<AccessControlList> ofNewBucket(RequestContext call, User owner) {
-        return headers(call).thenApply(headers -> {
+        return headers(call).thenCompose(headers -> {
             AccessControlList acl = headers.forOwner(owner.id(), owner.id());
             if (acl.isShared()) {
                 Arn bucket = Arn.ofBucket(call.target().tenant(), call.target().bucket());
                 call.require(new Right.NotDeniedOnNew(Action.PUT_BUCKET_ACL, bucket));
             }
-            return acl;
+            return bound(call, acl, owner.id());
         });
     }
 
     /** Returns the new ACL of an existing bucket or object, from the headers or the body of a request. */
-    static CompletableFuture<AccessControlList> of(RequestContext call, String owner) {
+    static CompletableFuture<AccessControlList> replacing(RequestContext call, AccessControlList present) {
+        PrincipalBindings ofOwner = present.bindings().only(PrincipalName.ofUserId(present.owner()));
+        return of(call, present.owner())
+                .thenCompose(acl ->
+                        bound(call, acl.withBindings(ofOwner), call.bucket().owner()));
+    }
+
+    /** Binds the users of an ACL that are not bound yet, except the bucket's owner, who is deleted only with it. */
+    private static CompletableFuture<AccessControlList> bound(
+            RequestContext call, AccessControlList acl, String bucketOwner) {
+        if (acl.owner().equals(bucketOwner) && !acl.isShared()) {
+            return CompletableFuture.completedFuture(acl);
+        }
+        List<PrincipalName> names = acl.userIds()
+                .filter(id -> !id.equals(bucketOwner) && !id.equals("anonymous"))
+                .map(PrincipalName::ofUserId)
+                .filter(name -> acl.bindings().only(name).equals(PrincipalBindings.NONE))
+                .toList();
+        return call.bind(names)
+                .thenApply(added -> acl.withBindings(PrincipalBindings.join(List.of(acl.bindings(), added))));
+    }
+
+    private static CompletableFuture<AccessControlList> of(RequestContext call, String owner) {
         return call.document()
                 .thenCompose(body -> headers(call).thenCompose(headers -> {
                     if (body.isEmpty()) {

@@ -10,18 +10,21 @@ import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Arn;
+import io.spirula.rgw.policy.Grant;
 import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.s3.access.RequestedAcl;
 import io.spirula.rgw.s3.tagging.BucketTagging;
 import io.spirula.rgw.xml.RequestXmlSchema;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +55,11 @@ public final class CreateBucket implements S3Operation {
                 Bucket draft = draft(call, acl).withDocument(BucketTagging.DOCUMENT.name(), tags);
                 checkSettings(call, draft);
                 Bucket located = call.gateway().replication().locate(draft, region.replaceFirst(":.*", ""));
-                return call.confirmRights().thenCompose(unused -> create(call, user, located));
+                return DefaultOwnership.ofNewBuckets(call.gateway())
+                        .thenApply(chosen ->
+                                chosen.orElse(DefaultOwnership.UPLOADER).storedIn(located))
+                        .thenCompose(
+                                complete -> call.confirmRights().thenCompose(unused -> create(call, user, complete)));
             });
         });
     }
@@ -130,18 +137,24 @@ public final class CreateBucket implements S3Operation {
      * BucketAlreadyOwnedByYou otherwise.
      */
     private static Response existing(GatewayStorageLayer gateway, Bucket bucket, Bucket draft) {
-        if (!bucket.owner().equals(draft.owner()) || !bucket.acl().equals(draft.acl())) {
+        if (!bucket.owner().equals(draft.owner()) || !grants(bucket).equals(grants(draft))) {
             throw S3Error.BUCKET_ALREADY_EXISTS.ofBucket(bucket.name());
         }
         String ownership = draft.document(Authorizer.OWNERSHIP_CONTROLS);
         if (bucket.objectLock() != draft.objectLock()
                 || ownership != null
                         && !ownership.equals(bucket.documents()
-                                .getOrDefault(Authorizer.OWNERSHIP_CONTROLS, ObjectOwnership.OBJECT_WRITER.toString()))
+                                .getOrDefault(
+                                        Authorizer.OWNERSHIP_CONTROLS,
+                                        DefaultOwnership.of(bucket).ownership().toString()))
                 || !gateway.location(bucket).equals(gateway.location(draft))) {
             throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.ofBucket(bucket.name());
         }
         return located(bucket.name());
+    }
+
+    private static List<Grant> grants(Bucket bucket) {
+        return AccessControlList.ofStored(bucket.acl(), bucket.owner()).grants();
     }
 
     private static Response located(String name) {

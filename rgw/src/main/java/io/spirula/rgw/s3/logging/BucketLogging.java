@@ -4,6 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.Right;
@@ -44,15 +45,15 @@ public final class BucketLogging {
         return call.xml(ROOT).thenCompose(document -> {
             LoggingConfiguration log = LoggingConfiguration.of(document, source);
             if (log == null) {
-                return store(call, null, null);
+                return store(call, null, null, null);
             }
             S3Error.INVALID_ARGUMENT.throwIf(
                     Bytes.of(log.prefix()).size() > MAX_PREFIX_BYTES, "TargetPrefix is too long.");
             return new LogObjectWriter(call.gateway(), call.access())
-                    .target(source, log)
+                    .target(Authorizer.withLogTarget(source, null), log)
                     .thenCompose(target -> {
                         checkTarget(source, target);
-                        return store(call, BucketXmlConfiguration.checked(log.toDocument(source), ROOT), null);
+                        return store(call, BucketXmlConfiguration.checked(log.toDocument(source), ROOT), target, null);
                     });
         });
     }
@@ -78,16 +79,20 @@ public final class BucketLogging {
      * @param drained the ended log that this request has drained, if any
      */
     private static CompletableFuture<Response> store(
-            RequestContext call, @Nullable String document, @Nullable EndedLog drained) {
+            RequestContext call, @Nullable String document, @Nullable Bucket target, @Nullable EndedLog drained) {
         Instant now = call.gateway().clock().now();
         // Another request may have changed the configuration since this one has read the bucket.
         String request = call.gateway().uniqueName();
         return call.updateBucket(bucket -> {
                     String replaced = bucket.document(LoggingConfiguration.DOCUMENT);
                     EndedLog forgotten = EndedLog.nextForgotten(bucket);
-                    return Objects.equals(document, replaced) || forgotten != null && !forgotten.equals(drained)
+                    Bucket bound = Authorizer.withLogTarget(bucket, target);
+                    if (Objects.equals(document, replaced)) {
+                        return bound;
+                    }
+                    return forgotten != null && !forgotten.equals(drained)
                             ? bucket
-                            : (replaced == null ? bucket : new EndedLog(now, request, replaced).storedIn(bucket))
+                            : (replaced == null ? bound : new EndedLog(now, request, replaced).storedIn(bound))
                                     .withDocument(LoggingConfiguration.DOCUMENT, document)
                                     .withDocument(MODIFIED, document == null ? null : now.toString());
                 })
@@ -96,7 +101,7 @@ public final class BucketLogging {
                         EndedLog oldest = Objects.requireNonNull(EndedLog.nextForgotten(bucket));
                         return new LogObjectWriter(call.gateway(), call.access())
                                 .drain(bucket, oldest)
-                                .thenCompose(x -> store(call, document, oldest));
+                                .thenCompose(x -> store(call, document, target, oldest));
                     }
                     List<EndedLog> ended = EndedLog.of(bucket);
                     if (!ended.isEmpty() && ended.getFirst().request().equals(request)) {

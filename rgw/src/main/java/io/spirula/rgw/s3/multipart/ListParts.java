@@ -13,6 +13,8 @@ import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
+import io.spirula.rgw.policy.BucketAccessSettings;
+import io.spirula.rgw.policy.ObjectOwnership;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +39,7 @@ public final class ListParts implements S3Operation {
             return CompletableFuture.failedFuture(error);
         });
         return found.thenCompose(upload -> {
-            AccessControlList acl = AccessControlList.ofStored(upload.acl(), upload.owner());
+            AccessControlList acl = acl(call, upload);
             call.require(new Right.OnUpload(Action.LIST_MULTIPART_UPLOAD_PARTS, acl));
             // The end of the upload removes its parts, which must not look as if they had never arrived.
             CompletableFuture<MultipartUploads.PartPage> parts = uploads.parts(call.key(), id, after, max)
@@ -61,6 +63,21 @@ public final class ListParts implements S3Operation {
                 return XmlResponses.xml(xml.end("ListPartsResult"));
             });
         });
+    }
+
+    /**
+     * Returns the ACL for listing the parts. An initiator that does not own its upload may do so while it may write.
+     */
+    private static AccessControlList acl(RequestContext call, MultipartUpload upload) {
+        BucketAccessSettings bucket = call.access().settings(call.bucket());
+        boolean resumes = bucket.ownership() == ObjectOwnership.BUCKET_OWNER
+                && upload.initiator().equals(call.userId())
+                && call.isAllowed(new Right.OnTarget(Action.PUT_OBJECT));
+        return resumes
+                ? new AccessControlList(
+                        bucket.owner(),
+                        AccessControlList.ofPrivate(upload.initiator()).grants())
+                : AccessControlList.ofStored(upload.acl(), upload.owner());
     }
 
     /** Writes the elements that describe an upload in lists. */

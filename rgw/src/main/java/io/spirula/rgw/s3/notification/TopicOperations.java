@@ -76,20 +76,35 @@ public final class TopicOperations {
         checkKafkaName(name, attributes);
         Arn arn = topics.arn(call.tenant(), name);
         call.require(new Right.OnTopic(Action.CREATE_TOPIC, arn, null));
-        return topics.update(arn, present -> {
+        return bind(call, attributes)
+                .thenCompose(bound -> topics.update(arn, present -> {
                     if (present != null) {
                         call.require(new Right.OnTopic(Action.CREATE_TOPIC, present));
                     }
                     String owner = present == null ? call.userId() : present.owner();
                     return present != null && attributes.isEmpty()
                             ? present
-                            : new Topic(arn.region(), arn.account(), name, owner, attributes);
-                })
+                            : new Topic(arn.region(), arn.account(), name, owner, bound);
+                }))
                 .thenApply(x -> respond("CreateTopic", call, xml -> xml.text("TopicArn", arn.toString())));
+    }
+
+    /** Returns attributes together with the bindings of the policy among them. */
+    private static CompletableFuture<Map<String, String>> bind(RequestContext call, Map<String, String> attributes) {
+        String policy = attributes.getOrDefault(Topic.POLICY, "");
+        if (policy.isEmpty()) {
+            return CompletableFuture.completedFuture(attributes);
+        }
+        return call.bind(PolicyDocument.ofTopic(policy).principalNames()).thenApply(bindings -> {
+            Map<String, String> bound = new TreeMap<>(attributes);
+            bound.put(Topic.POLICY_BINDINGS, bindings.text());
+            return bound;
+        });
     }
 
     /** Validates and adds a topic attribute. Fails with NotImplemented for AMQP endpoints. */
     private static void put(Map<String, String> attributes, String name, String value) {
+        S3Error.INVALID_ARGUMENT.throwIf(name.equals(Topic.POLICY_BINDINGS), "The attribute's name is reserved.");
         if (name.equals(Topic.ENDPOINT) && !value.isEmpty() && !value.matches("(https?|kafka)://.+")) {
             throw value.matches("amqps?://.+")
                     ? S3Error.NOT_IMPLEMENTED.exception("Events can be sent to HTTP and Kafka endpoints only.")
@@ -169,7 +184,8 @@ public final class TopicOperations {
             Formatter endpoint = JsonFormatter.compact().openObject("");
             endpoint.put("EndpointAddress", topic.attribute(Topic.ENDPOINT));
             topic.attributes().forEach((name, value) -> {
-                if (!name.equals(Topic.ENDPOINT) && !name.equals(Topic.POLICY) && !name.equals(Topic.OPAQUE_DATA)) {
+                if (!List.of(Topic.ENDPOINT, Topic.POLICY, Topic.POLICY_BINDINGS, Topic.OPAQUE_DATA)
+                        .contains(name)) {
                     endpoint.put(name, value);
                 }
             });
@@ -189,15 +205,18 @@ public final class TopicOperations {
     }
 
     private static CompletableFuture<Response> set(RequestContext call, QueryParameters form, TopicRegistry topics) {
-        return topics.update(arn(form), found -> {
+        Map<String, String> changed = new TreeMap<>();
+        put(changed, form.get("AttributeName", ""), form.get("AttributeValue", ""));
+        return bind(call, changed)
+                .thenCompose(bound -> topics.update(arn(form), found -> {
                     Topic present = S3Error.NOT_FOUND.throwIfNull(found);
                     call.require(new Right.OnTopic(Action.SET_TOPIC_ATTRIBUTES, present));
                     Map<String, String> attributes = new TreeMap<>(present.attributes());
-                    put(attributes, form.get("AttributeName", ""), form.get("AttributeValue", ""));
+                    attributes.putAll(bound);
                     checkPassword(call, attributes);
                     checkKafkaName(present.name(), attributes);
                     return new Topic(present.region(), present.tenant(), present.name(), present.owner(), attributes);
-                })
+                }))
                 .thenApply(x -> respond("SetTopicAttributes", call, null));
     }
 

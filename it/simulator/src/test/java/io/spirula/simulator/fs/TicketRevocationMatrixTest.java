@@ -1,0 +1,158 @@
+package io.spirula.simulator.fs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.auth.CryptoKey;
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.Keyring;
+import io.spirula.common.command.Json;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.it.support.Tier;
+import io.spirula.librados.Rados;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Applies each revocation of a cephx key to open connections with each kind of daemon. */
+@Tag(Tier.CI)
+class TicketRevocationMatrixTest {
+    private static final int TICKET_SECONDS = 3600;
+    private static final Map<String, String> CAPS =
+            Map.of("mon", "allow rw", "mgr", "allow r", "osd", "allow rw", "mds", "allow rw");
+
+    /** The time at which a daemon refuses a client. */
+    enum End {
+        AT_ONCE,
+        WITH_TICKET,
+        NEVER
+    }
+
+    /** A row, with a cell for each daemon. */
+    enum Revocation {
+        NONE(End.NEVER, End.NEVER, End.NEVER, End.NEVER),
+        REMOVED(End.AT_ONCE, End.AT_ONCE, End.WITH_TICKET, End.WITH_TICKET),
+        CAPS_REDUCED(End.AT_ONCE, End.AT_ONCE, End.WITH_TICKET, End.WITH_TICKET),
+        ROTATED(End.AT_ONCE, End.WITH_TICKET, End.WITH_TICKET, End.WITH_TICKET),
+        OVERWRITTEN(End.AT_ONCE, End.WITH_TICKET, End.WITH_TICKET, End.WITH_TICKET),
+        RECREATED(End.AT_ONCE, End.WITH_TICKET, End.WITH_TICKET, End.WITH_TICKET);
+
+        final Map<EntityType, End> cells;
+
+        Revocation(End mon, End mgr, End osd, End mds) {
+            cells = Map.of(EntityType.MON, mon, EntityType.MGR, mgr, EntityType.OSD, osd, EntityType.MDS, mds);
+        }
+
+        EntityName entity() {
+            return EntityName.client(name());
+        }
+    }
+
+    private record Cell(Revocation revocation, EntityType daemon, Supplier<CompletableFuture<Boolean>> request) {}
+
+    private final Tenants fs = new Tenants(8 << 20);
+    private final List<Cell> cells = new ArrayList<>();
+
+    @Test
+    void noConnectionOfARevokedKeyOutlastsItsTicket() {
+        Stream.of(Revocation.values()).forEach(this::connect);
+        assertWorking(End.values());
+        Stream.of(Revocation.values()).forEach(this::revoke);
+        fs.pass(1);
+        assertWorking(End.WITH_TICKET, End.NEVER);
+        // A connection that is in use does not time out.
+        for (int seconds = 0; seconds < TICKET_SECONDS; seconds += 300) {
+            sendAll();
+            fs.pass(300);
+        }
+        assertWorking(End.NEVER);
+    }
+
+    private List<CompletableFuture<Boolean>> sendAll() {
+        return cells.stream()
+                .map(cell -> cell.request.get().exceptionally(_ -> false))
+                .toList();
+    }
+
+    private void assertWorking(End... working) {
+        Iterator<CompletableFuture<Boolean>> answers = sendAll().iterator();
+        fs.pass(90);
+        for (Cell cell : cells) {
+            assertThat(answers.next().getNow(false))
+                    .as("%s at %s, of %s", cell.revocation, cell.daemon, List.of(working))
+                    .isEqualTo(List.of(working).contains(cell.revocation.cells.get(cell.daemon)));
+        }
+    }
+
+    private CryptoKey register(EntityName name) {
+        CryptoKey key = CryptoKey.generate(fs.simulation.newRandom(), Instant.EPOCH);
+        fs.fs.register(Keyring.EMPTY.with(name, new EntityAuth(key, CAPS)));
+        return key;
+    }
+
+    private void connect(Revocation row) {
+        CryptoKey key = register(row.entity());
+        var mount = new SimCephFsClient(fs.cluster, cells.size() + 1, row.entity(), Keyring.of(row.entity(), key));
+        Rados client = fs.await(fs.cluster
+                .client(mount.host)
+                .name(row.entity().toString())
+                .key(key.toBase64())
+                .connectAsync());
+        var rados = client.async();
+        var pool = fs.await(rados.ioCtx(client.pools().getFirst())).async();
+        for (EntityType daemon : EntityType.values()) {
+            if (!List.of(EntityType.NONE, EntityType.AUTH, EntityType.CLIENT).contains(daemon)) {
+                cells.add(new Cell(row, daemon, () -> switch (daemon) {
+                    case MON ->
+                        rados.monCommand("{\"prefix\":\"osd unset\",\"key\":\"noout\"}", Bytes.EMPTY)
+                                .thenApply(result -> result.code() == 0);
+                    case MGR ->
+                        rados.mgrCommand("{\"prefix\":\"pg stat\"}", Bytes.EMPTY)
+                                .thenApply(result -> result.code() == 0);
+                    case OSD ->
+                        pool.writeFull(Bytes.of("probe"), Bytes.of("text")).thenApply(_ -> true);
+                    case MDS ->
+                        fs.start(
+                                        mount,
+                                        MdsOp.MKDIR,
+                                        new RequestArgs.MknodMkdir(0, 0),
+                                        Tenants.path(row + "-" + mount.lastTid),
+                                        FilePath.NONE,
+                                        "")
+                                .thenApply(reply -> reply.result() == 0);
+                    default -> throw new AssertionError("the matrix has no column for " + daemon);
+                }));
+            }
+        }
+    }
+
+    private void revoke(Revocation row) {
+        Json command = Json.object().put("entity", row.entity().toString());
+        switch (row) {
+            case NONE -> {}
+            case REMOVED -> fs.fs.command(command.put("prefix", "auth rm"), "");
+            case CAPS_REDUCED ->
+                fs.fs.command(
+                        command.put("prefix", "auth caps")
+                                .put("caps", List.of("mon", "allow r", "osd", "allow r", "mds", "allow r")),
+                        "");
+            case ROTATED -> fs.fs.command(command.put("prefix", "auth rotate"), "");
+            case OVERWRITTEN -> register(row.entity());
+            case RECREATED -> {
+                fs.fs.command(command.put("prefix", "auth rm"), "");
+                register(row.entity());
+            }
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.spirula.rgw.iam;
+
+import io.spirula.rgw.gateway.GatewayStorageLayer;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.gateway.UserSettingNames;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.stream.UserThrottle;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends sessions, and decides whether one has been ended. Sessions are not stored. Instead, each user and role has an
+ * epoch, which its sessions carry and a revocation replaces. A new epoch is random, so it depends on no clock, and an
+ * older copy of the store does not reveal it.
+ */
+public record SessionRevocation(GatewayStorageLayer gateway) {
+    /** Returns the epoch of a user's sessions. It is empty until the first revocation. */
+    public static String epoch(User user) {
+        return user.settings().getOrDefault(UserSettingNames.SESSION_EPOCH, "");
+    }
+
+    static String epoch(Role role) {
+        return Objects.requireNonNullElse(role.sessionEpoch(), "");
+    }
+
+    /** Returns a user with a new epoch. Storing it ends all sessions that the user has started, in any role. */
+    public User withoutSessions(User user) {
+        return user.withSetting(UserSettingNames.SESSION_EPOCH, gateway.uniqueName());
+    }
+
+    /**
+     * Ends all sessions of a role, and those that they have started. Fails with NoSuchEntity if there is no such role.
+     *
+     * @param owner the role's IAM account, or its tenant
+     */
+    public CompletableFuture<Role> revokeRole(String owner, String name) {
+        IamEntityRegistry<Role> roles = IamEntityRegistry.roles(gateway);
+        return roles.findByKey(Role.key(owner, name))
+                .thenApply(found -> S3Error.NO_SUCH_ENTITY.throwIfNull(found, "There is no role %s.", name))
+                .thenCompose(role -> roles.update(role.id(), now -> now.withSessionEpoch(gateway.uniqueName())));
+    }
+
+    /**
+     * Compares a session with the present state of its user, its key, its roles and its provider. Fails with
+     * InvalidAccessKeyId if one of them has been revoked.
+     *
+     * @return the role in which the session acts, if it has one
+     */
+    CompletableFuture<Optional<Role>> verify(StsSession session, User user, UserThrottle pace) {
+        SessionLineage lineage = SessionLineage.of(session);
+        require(
+                Objects.equals(session.incarnation(), user.settings().get(UserSettingNames.INCARNATION)),
+                "Its user has been deleted.");
+        require(lineage.userEpoch().equals(epoch(user)), "The sessions of its user have been revoked.");
+        require(
+                session.parentKey() == null
+                        || user.keys().stream()
+                                .filter(User.AccessKey::active)
+                                .map(StsSession::fingerprint)
+                                .anyMatch(session.parentKey()::equals),
+                "The key that started it has been revoked.");
+        Map<String, String> epochs = lineage.roleEpochs();
+        String acting = session.role() == null
+                ? StsSession.AssumedRole.NO_ROLE
+                : session.role().id();
+        return verifyProvider(lineage.provider(), pace)
+                .thenCompose(
+                        unused -> IamEntityRegistry.roles(gateway).paced(pace).findAll(List.copyOf(epochs.keySet())))
+                .thenApply(roles -> {
+                    Optional<Role> own = roles.stream()
+                            .filter(role -> role.id().equals(acting))
+                            .findAny();
+                    require(
+                            roles.size() == epochs.size()
+                                    && (own.isPresent() || acting.equals(StsSession.AssumedRole.NO_ROLE)),
+                            "One of its roles has been deleted.");
+                    require(
+                            roles.stream().allMatch(role -> epoch(role).equals(epochs.get(role.id()))),
+                            "The sessions of one of its roles have been revoked.");
+                    return own;
+                });
+    }
+
+    private CompletableFuture<Void> verifyProvider(SessionLineage.@Nullable ProviderClient client, UserThrottle pace) {
+        if (client == null) {
+            return CompletableFuture.allOf();
+        }
+        return IamEntityRegistry.providers(gateway)
+                .paced(pace)
+                .find(client.id())
+                .thenAccept(provider -> require(
+                        provider != null && provider.clientIds().contains(client.clientId()),
+                        "Its provider or its client ID has been removed."));
+    }
+
+    private static void require(boolean holds, String reason) {
+        if (!holds) {
+            throw S3Error.INVALID_ACCESS_KEY_ID.exception().because(() -> "The session has ended. " + reason);
+        }
+    }
+}

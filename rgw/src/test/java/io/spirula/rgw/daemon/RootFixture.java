@@ -1,0 +1,16 @@
+package io.spirula.rgw.daemon;
+
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.s3.S3Fixture;
+
+/** Gives tests in other packages the root of a standalone gateway. */
+public final class RootFixture {
+    private RootFixture() {}
+
+    /** Prepares the store as a start with this access key does. */
+    public static void start(S3Fixture s3, String accessKey) {
+        new InitialAdminUser(s3.gateway, true)
+                .find(new User.AccessKey(accessKey, "secret-of-" + accessKey, "", true))
+                .join();
+    }
+}

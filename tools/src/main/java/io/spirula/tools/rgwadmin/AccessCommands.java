@@ -1,0 +1,65 @@
+package io.spirula.tools.rgwadmin;
+
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.iam.Role;
+import io.spirula.rgw.iam.SessionRevocation;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.operation.DefaultOwnership;
+import java.util.Map;
+import java.util.Optional;
+
+/** The commands that end sessions, and that choose the owner of uploaded objects. Ceph has none of them. */
+final class AccessCommands {
+    private AccessCommands() {}
+
+    static void addTo(Map<String, AdminSubcommand> commands) {
+        commands.put("user revoke-sessions", AccessCommands::revokeUser);
+        commands.put("role revoke-sessions", AccessCommands::revokeRole);
+        commands.put("ownership get", AccessCommands::showOwnership);
+        commands.put("ownership set", AccessCommands::setOwnership);
+    }
+
+    private static void revokeUser(AdminInvocation session) {
+        session.required("uid");
+        User user = session.await(
+                "could not revoke sessions: ", () -> session.users().revokeSessions(session.parameters()));
+        session.out().println("ended the sessions of " + user.id() + "; its permanent keys stay valid");
+    }
+
+    private static void revokeRole(AdminInvocation session) {
+        String owner = session.text(session.has("account-id") ? "account-id" : "tenant");
+        String name = session.required("role-name");
+        Role role = session.await(
+                "could not revoke sessions: ", () -> new SessionRevocation(session.gateway()).revokeRole(owner, name));
+        session.out().println("ended the sessions of " + role.arn());
+    }
+
+    private static void showOwnership(AdminInvocation session) {
+        Optional<DefaultOwnership> chosen = session.has("bucket")
+                ? Optional.of(DefaultOwnership.of(session.bucket()))
+                : AdminInvocation.await(DefaultOwnership.ofNewBuckets(session.gateway()));
+        session.showObject("ownership", out -> {
+            out.put("object_owner", chosen.orElse(DefaultOwnership.UPLOADER).toString());
+            if (session.has("bucket")) {
+                out.put(
+                        "ownership_controls",
+                        session.bucket().documents().getOrDefault(Authorizer.OWNERSHIP_CONTROLS, ""));
+            } else {
+                out.put("chosen", chosen.isPresent());
+            }
+        });
+    }
+
+    private static void setOwnership(AdminInvocation session) {
+        DefaultOwnership wanted = DefaultOwnership.named(session.required("object-owner"))
+                .orElseThrow(() -> AdminCommandFailed.invalid("ERROR: --object-owner is bucket-owner or uploader"));
+        if (session.has("bucket")) {
+            Bucket bucket = session.bucket();
+            session.await("ERROR: ", () -> session.gateway().buckets().update(bucket, wanted::storedIn));
+        } else {
+            session.await("ERROR: ", () -> wanted.storeEverywhere(session.gateway()));
+        }
+        showOwnership(session);
+    }
+}
