@@ -1,5 +1,7 @@
 package io.spirula.rgw.console;
 
+import static java.util.Objects.requireNonNull;
+
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.aws.AwsCredentials;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -32,7 +34,7 @@ public final class ConsoleLogins implements AutoCloseable {
         String cookie = key.sessionToken() == null
                 ? console.handle(request).headers().get("Set-Cookie")
                 : console.openSession(request, "sso", null, key, Instant.MAX);
-        return cookie.replaceFirst(";.*", "");
+        return requireNonNull(cookie).replaceFirst(";.*", "");
     }
 
     public boolean isLoggedIn(String cookie) {

@@ -12,9 +12,12 @@ import io.spirula.common.aws.AwsCredentials;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.daemon.RootFixture;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
+import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.policy.Grantee;
+import io.spirula.rgw.rotation.KeyRotation;
+import io.spirula.rgw.rotation.KeyZone;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.notification.TopicOperations;
 import java.io.IOException;
@@ -336,7 +339,13 @@ class RevocationMatrixTest {
                     {"Statement": [{"Effect": "Deny", "Principal": "*", "Action": "*", "Resource": "*",
                       "Condition": {"DateLessThan": {"aws:TokenIssueTime": "%s"}}}]}""".formatted(g.s3.now));
         }),
-        LIFETIME_OVER(g -> g.s3.now = g.s3.now.plus(SessionLineage.MAX_LIFETIME));
+        LIFETIME_OVER(g -> g.s3.now = g.s3.now.plus(SessionLineage.MAX_LIFETIME)),
+        TOKEN_KEY_RETIRED(g -> {
+            List<KeyZone> zones = List.of(new KeyZone.Local("default", g.s3.gateway));
+            new KeyRotation(g.s3.gateway.keyRing(), zones, g.s3.reactor, line -> {})
+                    .rotate(Set.of(KeyPurpose.TOKENS), true)
+                    .join();
+        });
 
         final Consumer<RevocationFixture> action;
         final List<String> covers;
@@ -425,13 +434,23 @@ class RevocationMatrixTest {
         }
         int columns = Revocation.values().length;
         assertThat(lines).hasSize(columns + Access.values().length);
-        assertThat(lines.get(revocation.ordinal())).isEqualTo("| ".repeat(revocation.ordinal()) + revocation);
-        return Stream.of(Access.values())
-                .filter(access -> {
-                    String row = lines.get(columns + access.ordinal());
-                    assertThat(row).matches("([x.] ){" + columns + "}" + access);
-                    return row.charAt(2 * revocation.ordinal()) == 'x';
-                })
+        int column = List.of(Revocation.values()).indexOf(revocation);
+        assertThat(lines.get(column)).isEqualTo("| ".repeat(column) + revocation);
+        List<String> rows = lines.subList(columns, lines.size());
+        assertThat(rows)
+                .zipSatisfy(
+                        List.of(Access.values()),
+                        (row, access) -> assertThat(row).matches("([x.] ){" + columns + "}" + access));
+        return rows.stream()
+                .filter(row -> row.charAt(2 * column) == 'x')
+                .map(row -> Access.valueOf(row.substring(2 * columns)))
+                .toList();
+    }
+
+    private static List<Access> refused(Map<Access, BooleanSupplier> probes) {
+        return probes.entrySet().stream()
+                .filter(probe -> !probe.getValue().getAsBoolean())
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
@@ -443,14 +462,11 @@ class RevocationMatrixTest {
             for (Access access : Access.values()) {
                 probes.put(access, access.create.apply(g));
             }
-            assertThat(probes.keySet()).allMatch(access -> probes.get(access).getAsBoolean());
+            assertThat(refused(probes)).isEmpty();
 
             revocation.action.accept(g);
 
-            assertThat(probes.keySet().stream()
-                            .filter(access -> !probes.get(access).getAsBoolean()))
-                    .isNotEmpty()
-                    .containsExactlyElementsOf(endedBy(revocation));
+            assertThat(refused(probes)).isNotEmpty().containsExactlyElementsOf(endedBy(revocation));
         }
     }
 

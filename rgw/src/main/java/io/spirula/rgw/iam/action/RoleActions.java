@@ -95,7 +95,11 @@ final class RoleActions {
     }
 
     private static CompletableFuture<PrincipalBindings> bind(IamRequest request, PolicyDocument trust) {
-        return request.call().bind(trust.principalNames());
+        // A gateway of 0.1.0 could not delete a role with bindings. The ring exists only when there is no such gateway.
+        return request.gateway()
+                .keyRing()
+                .exists()
+                .thenCompose(isUpgraded -> request.call().bind(isUpgraded ? trust.principalNames() : List.of()));
     }
 
     private static PolicyDocument trustPolicy(IamRequest request, String parameter) {
