@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * <p>To begin or end the encryption, or to change the key, all values are rewritten in their order. Each batch also
  * stores the position of the next one, so a conversion resumes after a crash. No monitor runs on a half converted
  * store.
+ *
+ * <p>Changed values are detected. Deleted values, older values and a replacement of the whole store are not.
  */
 public final class EncryptedStore implements KeyValueStore {
     private static final Logger LOG = LoggerFactory.getLogger(EncryptedStore.class);
@@ -45,24 +47,32 @@ public final class EncryptedStore implements KeyValueStore {
      *
      * @param key the wrapped key of the values
      * @param former while converting, the wrapped key of the values from {@code nextPrefix} and {@code nextName} on
+     * @param proof while converting, the authentication of the other components by both keys. Without it, whoever can
+     *     write to the disk could have the store converted to a key of their own, or have plain values taken into it.
      */
-    private record Header(Phase phase, String key, String former, String nextPrefix, String nextName) {
+    private record Header(Phase phase, String key, String former, String nextPrefix, String nextName, Bytes proof) {
         Header(Phase phase, String key) {
-            this(phase, key, "", "", "");
+            this(phase, key, "", "", "", Bytes.EMPTY);
         }
 
         static Header decode(@Nullable Bytes stored) {
-            return stored == null
-                    ? new Header(Phase.DONE, "")
-                    : new Decoder(stored)
-                            .struct(
-                                    1,
-                                    (in, _) -> new Header(
-                                            Phase.valueOf(in.string()),
-                                            in.string(),
-                                            in.string(),
-                                            in.string(),
-                                            in.string()));
+            if (stored == null) {
+                return new Header(Phase.DONE, "");
+            }
+            try {
+                return new Decoder(stored)
+                        .struct(
+                                1,
+                                (in, _) -> new Header(
+                                        Phase.valueOf(in.string()),
+                                        in.string(),
+                                        in.string(),
+                                        in.string(),
+                                        in.string(),
+                                        in.bytes()));
+            } catch (MalformedInput | IllegalArgumentException e) {
+                throw damaged("its encryption header is unreadable", e);
+            }
         }
 
         StoreTransaction write() {
@@ -77,7 +87,8 @@ public final class EncryptedStore implements KeyValueStore {
                                     .string(key)
                                     .string(former)
                                     .string(nextPrefix)
-                                    .string(nextName));
+                                    .string(nextName)
+                                    .bytes(proof));
             return new StoreTransaction()
                     .put(StoreFormat.PREFIX, StoreFormat.KEY, StoreFormat.ENCRYPTED)
                     .put(StoreFormat.PREFIX, HEADER, encoded.toBytes());
@@ -135,7 +146,11 @@ public final class EncryptedStore implements KeyValueStore {
         String what = "the monitor's store";
         var store = new EncryptedStore(disk, SealingKey.unwrap(wrapping, header.key, what), random);
         if (header.phase != Phase.DONE) {
-            store.convert(new EncryptedStore(disk, SealingKey.unwrap(wrapping, header.former, what), random), header);
+            SealingKey former = SealingKey.unwrap(wrapping, header.former, what);
+            if (header.phase == Phase.CONVERTING) {
+                store.requireProof(former, header);
+            }
+            store.convert(new EncryptedStore(disk, former, random), header);
         }
         return store;
     }
@@ -149,15 +164,39 @@ public final class EncryptedStore implements KeyValueStore {
             return this;
         }
         var next = new EncryptedStore(disk, SealingKey.generate(wrapping, random), random);
-        LOG.info("changing the wrapping key of the monitor's store from {} to {}", key, next.key);
-        next.convert(this, new Header(Phase.CONVERTING, next.key.wrapped(), key.wrapped(), "", ""));
+        LOG.warn("changing the wrapping key of the monitor's store from {} to {}", key, next.key);
+        next.convert(this, next.converting(key, "", ""));
         return next;
+    }
+
+    private Header converting(SealingKey former, String nextPrefix, String nextName) {
+        String context = proofContext(former, nextPrefix, nextName);
+        Bytes proof = key.seal(context, former.seal(context, Bytes.EMPTY, random), random);
+        return new Header(Phase.CONVERTING, key.wrapped(), former.wrapped(), nextPrefix, nextName, proof);
+    }
+
+    private void requireProof(SealingKey former, Header header) {
+        String context = proofContext(former, header.nextPrefix, header.nextName);
+        try {
+            former.open(context, key.open(context, header.proof));
+        } catch (MalformedInput e) {
+            throw damaged("it records a change of its key that no monitor has begun", e);
+        }
+    }
+
+    private String proofContext(SealingKey former, String nextPrefix, String nextName) {
+        return String.join("\0", StoreFormat.PREFIX, key.wrapped(), former.wrapped(), nextPrefix, nextName);
+    }
+
+    private static StoreFailure damaged(String reason, RuntimeException cause) {
+        return new StoreFailure(
+                "the monitor's store is damaged, because " + reason + ": see docs/operate/monitors-lost.md", cause);
     }
 
     private void convert(EncryptedStore former, Header start) {
         Header header = start;
         while (header.phase == Phase.CONVERTING) {
-            Batch batch = new Batch(former.key.wrapped());
+            Batch batch = new Batch(former.key);
             former.scanAll(header.nextPrefix, header.nextName, batch);
             header = batch.after;
             disk.apply(batch.values.append(header.write()));
@@ -168,19 +207,19 @@ public final class EncryptedStore implements KeyValueStore {
 
     /** Encrypts the next values of a conversion. */
     private final class Batch implements Visitor {
-        private final String former;
+        private final SealingKey former;
         private final StoreTransaction values = new StoreTransaction();
         private Header after = new Header(Phase.COMPACTING, key.wrapped());
         private long bytes;
 
-        Batch(String former) {
+        Batch(SealingKey former) {
             this.former = former;
         }
 
         @Override
         public boolean visit(String prefix, String name, Bytes value) {
             if (bytes >= BATCH_BYTES || values.changes().size() >= BATCH_VALUES) {
-                after = new Header(Phase.CONVERTING, key.wrapped(), former, prefix, name);
+                after = converting(former, prefix, name);
                 return false;
             }
             if (!prefix.equals(StoreFormat.PREFIX)) {
@@ -208,10 +247,7 @@ public final class EncryptedStore implements KeyValueStore {
         try {
             return key.isNone() || prefix.equals(StoreFormat.PREFIX) ? stored : key.open(prefix + '\0' + name, stored);
         } catch (MalformedInput e) {
-            throw new StoreFailure(
-                    "the monitor's store is damaged, because " + prefix + "/" + name
-                            + " cannot be decrypted: see docs/operate/monitors-lost.md",
-                    e);
+            throw damaged(prefix + "/" + name + " cannot be decrypted", e);
         }
     }
 

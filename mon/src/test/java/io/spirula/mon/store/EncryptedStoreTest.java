@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
 import io.spirula.common.kms.WrappingKey;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -141,5 +143,49 @@ class EncryptedStoreTest extends KeyValueStoreContract {
         disk.apply(new StoreTransaction().put("p", "public", Objects.requireNonNull(disk.get("p", "secret"))));
 
         assertThatThrownBy(() -> store.get("p", "public")).isInstanceOf(StoreFailure.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', own", "known, own", "own, ''", "own, known"})
+    void aConversionThatNoMonitorHasBegunIsRefused(String to, String from) {
+        KeyValueStore disk = new MemoryKeyValueStore();
+        start(disk, WrappingKey.ofBytes(A)).apply(new StoreTransaction().put("p", "secret", B));
+        String own = new Decoder(Objects.requireNonNull(disk.get(StoreFormat.PREFIX, "encryption")))
+                .struct(1, (in, _) -> List.of(in.string(), in.string()))
+                .getLast();
+        Map<String, String> keys = Map.of("", "", "own", own, "known", "none::" + B.hex());
+        Encoder header = new Encoder()
+                .struct(
+                        1,
+                        1,
+                        out -> out.string("CONVERTING")
+                                .string(keys.getOrDefault(to, ""))
+                                .string(keys.getOrDefault(from, ""))
+                                .string("")
+                                .string("")
+                                .bytes(A));
+        disk.apply(new StoreTransaction().put(StoreFormat.PREFIX, "encryption", header.toBytes()));
+        Map<String, Bytes> before = contents(disk);
+
+        assertThatThrownBy(() -> start(disk, WrappingKey.ofBytes(A))).hasMessageContaining("no monitor has begun");
+        assertThat(contents(disk)).isEqualTo(before);
+    }
+
+    @Test
+    void aStoreWithoutAReadableHeaderOrItsMarkIsRefused() {
+        for (StoreTransaction damage : List.of(
+                new StoreTransaction().erase(StoreFormat.PREFIX, "encryption"),
+                new StoreTransaction().put(StoreFormat.PREFIX, "encryption", A),
+                new StoreTransaction().erase(StoreFormat.PREFIX, StoreFormat.KEY),
+                StoreFormat.mark())) {
+            Path where = directory.resolve("store" + random.nextLong());
+            create(where, A);
+            try (KeyValueStore disk = RocksKeyValueStore.open(where)) {
+                disk.apply(damage);
+            }
+
+            assertThatThrownBy(() -> EncryptedStore.open(where, WrappingKey.ofBytes(A), random))
+                    .isInstanceOf(StoreFailure.class);
+        }
     }
 }
