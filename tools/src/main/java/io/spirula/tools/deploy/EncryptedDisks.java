@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 record EncryptedDisks(Deployment deployment, Host host, String name) {
     private static final int KEY_BYTES = 32;
-    private static final String MOUNTS = "/var/lib/ceph/dmcrypt/";
+    private static final String MOUNTS = "/var/lib/ceph-dmcrypt/";
 
     private record Volume(String disk, String kind, Uuid uuid) {}
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.kms.EncryptionAtRest;
 import io.spirula.common.types.Uuid;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The part of {@code spirula doctor} that says what is encrypted at rest. */
+/** Finds out what is encrypted at rest, and prints that for {@code spirula doctor}. */
 record EncryptionDiagnosis(Deployment deployment) {
     private static final Pattern OWN_VOLUME =
             Pattern.compile("spirula-[a-z]+-(\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8})");
@@ -41,6 +42,24 @@ record EncryptionDiagnosis(Deployment deployment) {
             }
         }
         return code;
+    }
+
+    /** Returns the monitors that have last run with a wrapping key, and the OSDs on disks of {@code --dmcrypt}. */
+    List<String> encryptedDaemons() {
+        List<String> names = new ArrayList<>();
+        metadata("mon metadata", "name").forEach((name, entries) -> {
+            if (entries.containsKey(EncryptionAtRest.STORE_KEY)) {
+                names.add("mon." + name);
+            }
+        });
+        metadata("osd metadata", "id").forEach((id, entries) -> {
+            if (OWN_VOLUME
+                    .matcher(entries.getOrDefault(EncryptionAtRest.VOLUMES, ""))
+                    .find()) {
+                names.add("osd." + id);
+            }
+        });
+        return names;
     }
 
     /** Returns what the running gateways have reported. Gateways with different options differ in a line. */

@@ -33,6 +33,9 @@ record HostCommands(Deployment deployment, String wrappingKey) {
                 && !Stream.of(wrappingKey.split(", *", -1)).allMatch(one -> one.matches(KEY_SOURCE))) {
             throw new DeployException("--wrapping-key needs file:/ABSOLUTE/PATH, credential:NAME, vault:KEY or none");
         }
+        if (wrappingKey.matches(".*file:/(home|root|run/user|tmp|var/tmp)/.*")) {
+            throw new DeployException("a monitor's unit hides home and temporary directories: move the wrapping key");
+        }
     }
 
     HostCommands(Deployment deployment) {

@@ -23,11 +23,12 @@ record OsdCommands(Deployment deployment) {
         return new EncryptedDisks(deployment, deployment.host(name), name).open(layout);
     }
 
-    /** Throws a {@link DeployException} if the monitors have a key for an OSD's disk. */
+    /** Throws a {@link DeployException} if an OSD's disk is encrypted, even if the monitors have lost its key. */
     void requireUnencrypted(String id) {
-        if (EncryptedDisks.storedKey(
-                        deployment, Uuid.parse(entry(id).path("uuid").asText()))
-                .isPresent()) {
+        if (new EncryptionDiagnosis(deployment).encryptedDaemons().contains("osd." + id)
+                || EncryptedDisks.storedKey(
+                                deployment, Uuid.parse(entry(id).path("uuid").asText()))
+                        .isPresent()) {
             throw new DeployException("osd." + id + " is encrypted: give --dmcrypt, or --no-dmcrypt for a plain disk");
         }
     }

@@ -1,6 +1,7 @@
 package io.spirula.tools.deploy;
 
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.kms.WrappingKey;
 import io.spirula.host.disk.DiskDirectory;
 import io.spirula.librados.RadosException;
 import io.spirula.tools.cli.PicocliProgram;
@@ -83,7 +84,9 @@ public final class Spirula {
                             description = "Encrypt the monitor's store: file:PATH or credential:NAME.")
                     @Nullable
                     String wrappingKey) {
-        new HostCommands(deployment, Objects.requireNonNullElse(wrappingKey, ""))
+        new HostCommands(
+                        deployment,
+                        Objects.requireNonNullElse(wrappingKey, System.getenv().getOrDefault(WrappingKey.VARIABLE, "")))
                 .bootstrap(local, HostCommands.numeric(address));
     }
 

@@ -66,8 +66,19 @@ record VersionRules(Deployment deployment) {
                     "bring all to one of these versions before " + target);
         }
         if (target.compareTo(present.lastKey()) < 0) {
+            requireDecryption(release);
             new GatewayUpgrade(deployment).admitDowngrade(release);
             admitDowngrade(target, hosts.values());
+        }
+    }
+
+    private void requireDecryption(DebianPackage release) {
+        List<String> encrypted = new EncryptionDiagnosis(deployment).encryptedDaemons();
+        // Encryption came with the second format of the gateway.
+        if (release.gatewayFormat().equals(Version.parse("0.1")) && !encrypted.isEmpty()) {
+            throw refusal(
+                    "version " + release.version() + " can't decrypt " + String.join(", ", encrypted),
+                    "see docs/operate/encrypted-disks.md");
         }
     }
 

@@ -86,7 +86,7 @@ public final class MonstoreTool {
             }
             Path store = Path.of(words.removeFirst());
             HELP.refuseTypo(words.getFirst());
-            return new MonstoreTool(common.config(), wrappingKey(common.config(), environment), out)
+            return new MonstoreTool(common.config(), WrappingKey.ofMonitorTool(common.config(), environment), out)
                     .run(store, words.removeFirst(), words, err);
         } catch (CommandFailed e) {
             return e.report(err);
@@ -97,14 +97,6 @@ public final class MonstoreTool {
             err.println("ceph-monstore-tool: " + e);
             return 1;
         }
-    }
-
-    /** Returns the program's own wrapping key, or else the one that the configuration gives to monitors. */
-    private static WrappingKey wrappingKey(Config config, Map<String, String> environment) {
-        WrappingKey own = WrappingKey.of(config, environment);
-        return own == WrappingKey.NONE
-                ? WrappingKey.of(config.as(new EntityName(EntityType.MON, "")), environment)
-                : own;
     }
 
     private int run(Path directory, String command, List<String> words, PrintStream err) throws IOException {

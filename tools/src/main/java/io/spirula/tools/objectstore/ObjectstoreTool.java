@@ -131,7 +131,7 @@ public final class ObjectstoreTool {
 
     /** Runs the command and returns its exit code. */
     public static int run(List<String> args, InputStream in, PrintStream out, PrintStream err) {
-        return run(args, WrappingKey::of, in, out, err);
+        return run(args, config -> WrappingKey.ofMonitorTool(config, System.getenv()), in, out, err);
     }
 
     /** Runs the command with another source of the wrapping key than its own options. */

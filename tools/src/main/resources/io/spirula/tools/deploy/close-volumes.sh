@@ -9,7 +9,7 @@ else
 fi
 for volume in $volumes; do
   # A failed disk may never become idle.
-  ! findmnt "/var/lib/ceph/dmcrypt/$volume" > /dev/null || umount --lazy "/var/lib/ceph/dmcrypt/$volume"
+  ! findmnt "/var/lib/ceph-dmcrypt/$volume" > /dev/null || umount --lazy "/var/lib/ceph-dmcrypt/$volume"
   ! [ -b "/dev/mapper/spirula-$volume" ] || cryptsetup close --deferred "spirula-$volume"
   rm -f "/etc/ceph/dmcrypt/$volume"
 done

@@ -90,6 +90,7 @@ require_wrapping_key() {
 # start_monitor DIRECTORY NAME ADDRESS KEYRING WRAPPING-KEY: creates a monitor's store, unless it is complete, and
 # starts it.
 start_monitor() {
+  unset SPIRULA_WRAPPING_KEY # The monitor's unit will not have the operator's environment.
   require_wrapping_key "$1" "$5"
   if ! [ -e "$1/done" ]; then
     rm -rf "$1/store.db" "$1"
@@ -119,7 +120,7 @@ require_empty() {
 
 # volume_of PATH: prints the name of the encrypted volume of open-volume.sh that a path leads to, or nothing.
 volume_of() {
-  echo "$1" | sed -nE 's,^(/var/lib/ceph/dmcrypt/|/dev/mapper/spirula-)([a-z]+-[0-9a-f-]{36}).*,\2,p'
+  echo "$1" | sed -nE 's,^(/var/lib/ceph-dmcrypt/|/dev/mapper/spirula-)([a-z]+-[0-9a-f-]{36}).*,\2,p'
 }
 
 # add_to_fstab UUID MOUNT-POINT

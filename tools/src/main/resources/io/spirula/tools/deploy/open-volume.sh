@@ -30,7 +30,7 @@ sync /etc/ceph/dmcrypt /etc/ceph
 /usr/libexec/spirula/unlock-disk.sh "$volume"
 
 # The OSD gets the volume's uuid, so that 'osd destroy' and 'osd purge' remove the volume's keys.
-data=/var/lib/ceph/dmcrypt/$volume/data
+data=/var/lib/ceph-dmcrypt/$volume/data
 if [ "$kind" = osd ] && ! [ -s "$data/osd_uuid" ]; then
   install -d -m 750 "$data"
   echo "$uuid" > "$data/osd_uuid"

@@ -48,4 +48,10 @@ class HostCommandsTest {
         assertThatThrownBy(() -> new HostCommands(fake.deployment).add("10.0.0.4", true))
                 .hasMessageContaining("--wrapping-key");
     }
+
+    @Test
+    void aWrappingKeyThatTheUnitWouldHideIsRefused() {
+        assertThatThrownBy(() -> new HostCommands(fake.deployment, "file:/tmp/key"))
+                .hasMessageContaining("hides");
+    }
 }

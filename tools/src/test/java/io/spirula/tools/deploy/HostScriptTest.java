@@ -252,4 +252,27 @@ class HostScriptTest {
         assertThat(found.isComplete()).isFalse();
         assertThat(found.formats()).isEqualTo(Map.of("12", 3));
     }
+
+    @Test
+    void aMonitorIsNotEncryptedWithAKeyThatOnlyTheOperatorsShellNames() {
+        String script = HostScript.START_MONITOR
+                .with("h1", "10.0.0.1", "[mon.]", "")
+                .replace("--mkfs", "--mkfs$SPIRULA_WRAPPING_KEY");
+
+        assertThat(runBelowTheDirectory("export SPIRULA_WRAPPING_KEY=file:/key\n" + script)
+                        .out())
+                .contains("--mkfs ");
+    }
+
+    @Test
+    void onlyAPendingFinalizationOpensTheGateway() {
+        String script = "query() { echo Spirula-Gateway-Format:; }; admin() { echo \"$2 ($state)\"; }\n"
+                + HostScript.GATEWAY_UPGRADE
+                        .with("finalize")
+                        .replace("dpkg-", "")
+                        .replace("radosgw-", "");
+
+        assertThat(local.run("state=finalized\n" + script).out()).isEqualTo("status (finalized)");
+        assertThat(local.run("state=pending\n" + script).out()).isEqualTo("finalize (pending)");
+    }
 }

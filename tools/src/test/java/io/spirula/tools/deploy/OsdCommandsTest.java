@@ -117,9 +117,10 @@ class OsdCommandsTest {
     void anEncryptedOsdGetsNoPlainDiskByMistakeAndTheDoctorMissesItsKey() {
         String uuid = "5e0c1f6a-7b52-4f0e-9a41-3c8d2e6b7f10";
         osd(uuid, "up");
+        osds.requireUnencrypted("1");
         fake.answers.put("osd metadata", """
     [{"id": 0}, {"id": 1, "encrypted": "1", "dmcrypt_volumes": "spirula-osd-%s"}]""".formatted(uuid));
-        osds.requireUnencrypted("1");
+        assertThatThrownBy(() -> osds.requireUnencrypted("1")).hasMessageContaining("--no-dmcrypt");
         assertThat(new EncryptionDiagnosis(fake.deployment).print()).isEqualTo(1);
 
         fake.keys.put("dm-crypt/osd/" + uuid + "/luks", "key");

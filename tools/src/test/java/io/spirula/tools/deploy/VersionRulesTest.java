@@ -213,4 +213,12 @@ class VersionRulesTest {
         new GatewayUpgrade(fake.deployment).finish();
         assertThat(fake.changes).endsWith("finalize on 10.0.0.1");
     }
+
+    @Test
+    void anEncryptedMonitorBlocksTheWayBackBeforeAnyHostChanges() {
+        install("0.2.0 0.1.0");
+        fake.answers.put("mon metadata", "[{\"name\": \"h3\", \"store_wrapping_key\": \"key file 1a2b3c4d\"}]");
+
+        assertRefused(() -> upgrade("0.1.0", "0.1.0"), "can't decrypt mon.h3");
+    }
 }

@@ -9,6 +9,8 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,12 @@ public final class WrappingKey {
                 : new WrappingKey(Stream.of(list.split(",", -1))
                         .map(entry -> source(entry.strip(), config, environment))
                         .toList());
+    }
+
+    /** Reads the keys of a tool for monitors' stores and backups: its own, or else those of the section [mon]. */
+    public static WrappingKey ofMonitorTool(Config config, Map<String, String> environment) {
+        WrappingKey own = of(config, environment);
+        return own == NONE ? of(config.as(new EntityName(EntityType.MON, "")), environment) : own;
     }
 
     /** Returns the equivalent of a list of key files, each of 32 bytes. An empty key stands for {@code none}. */

@@ -234,6 +234,7 @@ public final class DiskDirectory {
     /** Deletes the keyring in memory. Does not touch the disk. */
     public void forgetKeyring() throws IOException {
         Path file = keyringInMemory;
+        keyringInMemory = null; // Otherwise it counts as lost, and is written again.
         if (file != null) {
             Files.deleteIfExists(file);
         }

@@ -38,7 +38,7 @@ class EncryptedDisksTest {
     private static final String KERNELS = System.getenv()
             .getOrDefault("KERNEL_GUEST_CACHE", System.getProperty("user.home") + "/.cache/kernel-guest");
     private static final String POWER_OFF = """
-    umount /var/lib/ceph/dmcrypt/*
+    umount /var/lib/ceph-dmcrypt/*
     for volume in /dev/mapper/spirula-*; do cryptsetup close $volume; done""";
     private static final String BOOT = """
     for volume in $(sed -n 's/^Wants=spirula-unlock@\\(.*\\).service/\\1/p' /etc/systemd/system/ceph-osd@*/*); do

@@ -7,7 +7,8 @@
 # VOLUME is osd-UUID, block-UUID (a raw disk) or db-UUID. See docs/operate/encrypted-disks.md.
 set -eu
 volume=${1:?name a volume of /etc/ceph/dmcrypt}
-uuid=${volume#*-} mapped=/dev/mapper/spirula-$volume directory=/var/lib/ceph/dmcrypt/$volume
+# The mount point is outside of /var/lib/ceph, where the user ceph could redirect it with a symbolic link.
+uuid=${volume#*-} mapped=/dev/mapper/spirula-$volume directory=/var/lib/ceph-dmcrypt/$volume
 
 fail() {
   echo "cannot unlock $volume: $*" >&2
@@ -31,6 +32,6 @@ if [ "${volume%%-*}" = block ]; then
   chown ceph:ceph "$mapped"
 elif ! findmnt "$directory" > /dev/null; then
   e2fsck -p "$mapped" >&2 || [ $? -lt 4 ] || fail "its file system needs 'e2fsck $mapped'"
-  install -d -m 755 /var/lib/ceph/dmcrypt "$directory"
+  install -d -m 755 /var/lib/ceph-dmcrypt "$directory"
   mount -t ext4 -o noatime "$mapped" "$directory"
 fi
