@@ -214,9 +214,11 @@ record HostCommands(Deployment deployment, String wrappingKey) {
                     () -> deployment.cluster().run("osd safe-to-destroy", Map.of("ids", osds, "format", "plain")));
         }
         String address = inventory.get(name);
-        Host host = reachable(address);
+        Host host = reachable(name, address);
         if (host == null) {
-            deployment.out().println(name + " does not answer. Erase its disks before it is used again.");
+            deployment
+                    .out()
+                    .println(name + " does not answer under this name. Erase its disks before it is used again.");
         }
         if (deployment.hasMds(name)) {
             removeMds(host, name);
@@ -249,8 +251,12 @@ record HostCommands(Deployment deployment, String wrappingKey) {
                         + " See 'Removing a host' in docs/operate/operations.md.");
     }
 
-    private @Nullable Host reachable(@Nullable String address) {
+    /** Returns a host if it answers under its name. Another machine may have got the address of a lost one. */
+    private @Nullable Host reachable(String name, @Nullable String address) {
         Host host = address == null ? null : deployment.hosts().apply(address);
-        return host == null || host.run("true").isUnreachable() ? null : host;
+        return host != null
+                        && host.run(HostScript.PRINT_NAME.with()).out().strip().equals(name)
+                ? host
+                : null;
     }
 }

@@ -113,6 +113,9 @@ final class FakeDeployment {
             if (lost.contains(address)) {
                 return new ScriptResult(ScriptResult.UNREACHABLE, "", "connection timed out");
             }
+            if (script.equals(HostScript.PRINT_NAME.with())) {
+                return new ScriptResult(0, address.replace("10.0.0.", "h"), "");
+            }
             if (script.equals(HostScript.DESCRIBE_INSTALLATION.with())) {
                 return new ScriptResult(0, installations.getOrDefault(address, "1 installed"), "");
             }

@@ -54,4 +54,12 @@ class HostCommandsTest {
         assertThatThrownBy(() -> new HostCommands(fake.deployment, "file:/tmp/key"))
                 .hasMessageContaining("hides");
     }
+
+    @Test
+    void theMachineThatHasGotTheAddressOfALostHostKeepsItsKeys() {
+        fake.keys.put("spirula/host/lost", "10.0.0.3");
+        new HostCommands(fake.deployment).remove("lost");
+        assertThat(fake.deployment.inventory()).containsOnlyKeys("h1", "h2", "h3");
+        assertThat(fake.printed.toString(StandardCharsets.UTF_8)).doesNotContain("delete the", "release the disks");
+    }
 }
