@@ -71,7 +71,10 @@ public final class GatewayPools {
         PgPool control = map.pool(map.poolId(CONTROL));
         Map<String, String> keys =
                 control == null ? null : control.applications().get("rgw");
-        return keys == null ? DATA : keys.getOrDefault(DEFAULT_DATA_KEY, DATA);
+        String name = keys == null ? DATA : keys.getOrDefault(DEFAULT_DATA_KEY, DATA);
+        PgPool pool = map.pool(map.poolId(name));
+        // A gateway can publish any name, and must not make an administrator's command adopt a foreign pool.
+        return pool == null || pool.applications().containsKey("rgw") ? name : DATA;
     }
 
     /** Publishes {@link StorageClassPlacement#defaultPool} in the OSD map. */
