@@ -44,11 +44,14 @@ import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.packer.PackSettings;
 import io.spirula.rgw.s3.S3ServiceOptions;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.sync.SyncLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -163,6 +166,13 @@ public record GatewaySettings(
     static int reactors(Config config, int processors, long heapBytes) {
         int given = config.count(RGW_REACTORS);
         return given > 0 ? given : Math.clamp(heapBytes / HEAP_PER_REACTOR, 1, processors);
+    }
+
+    /** Adds the defaults of a new standalone store to a configuration. A new cluster has them in its monitors. */
+    static Config withDefaultsOf(GatewayStore store, Config config) {
+        return store instanceof FileStore files && files.hasSaferDefaults()
+                ? config.withDefaults(Map.of(RGW_TRUSTED_PROXIES.name(), "127.0.0.0/8,::1/128"))
+                : config;
     }
 
     static TrustedProxyHeaders proxyHeaders(Config config) {

@@ -9,6 +9,7 @@ import static io.spirula.common.config.RgwConf.RGW_FRONTENDS;
 import static io.spirula.common.config.RgwConf.RGW_MAX_OBJS_PER_SHARD;
 import static io.spirula.common.config.RgwConf.RGW_OPS_LOG_DATA_BACKLOG;
 import static io.spirula.common.config.RgwConf.RGW_OPS_LOG_FILE_PATH;
+import static io.spirula.common.config.RgwConf.RGW_TRUSTED_PROXIES;
 import static io.spirula.common.config.RgwConf.RGW_ZONE;
 
 import io.spirula.common.admin.AdminCommands;
@@ -44,6 +45,7 @@ import io.spirula.librados.RadosException;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
+import io.spirula.rgw.s3.TrustedProxyHeaders;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.StoreFormat;
@@ -376,9 +378,10 @@ public final class RgwMain {
         NettyReactor reactor = all.getFirst().reactor();
         GatewayStore store = all.getFirst().store();
         boolean standalone = rados == null;
+        Config effective = GatewaySettings.withDefaultsOf(store, config);
         try (OpsLogWriter opsLog = openOpsLog();
                 GatewayServer gateway = await(GatewayServer.open(
-                        all, GatewaySettings.of(config, standalone, opsLog), reactor.clock(), program.heapBytes()));
+                        all, GatewaySettings.of(effective, standalone, opsLog), reactor.clock(), program.heapBytes()));
                 MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
                 AdminSocketService unusedSocket = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
@@ -413,7 +416,7 @@ public final class RgwMain {
                 urls.add(listen(gateway, endpoint));
             }
             String console = serveConsole(gateway, endpoints, urls);
-            warnOfWeakSettings(key);
+            warnOfWeakSettings(effective, key);
             LOG.info("reactors: {}, connection limit: {}", all.size(), gateway.maxConnections());
             LOG.info("serving S3 on {}", String.join(" ", urls));
             boolean hidesKey = generates && !WrappingKey.of(config).isNone();
@@ -427,9 +430,12 @@ public final class RgwMain {
         }
     }
 
-    private void warnOfWeakSettings(User.@Nullable AccessKey rootKey) {
-        if (GatewaySettings.proxyHeaders(config).trustsEveryPeer()) {
+    private static void warnOfWeakSettings(Config config, User.@Nullable AccessKey rootKey) {
+        TrustedProxyHeaders headers = GatewaySettings.proxyHeaders(config);
+        if (headers.readsHeaders() && headers.proxies().isEmpty()) {
             LOG.warn("every peer can forge the headers of a proxy: list the proxies' networks in rgw_trusted_proxies");
+        } else if (headers.readsHeaders()) {
+            LOG.info("forwarding headers count only from {} (rgw_trusted_proxies)", config.get(RGW_TRUSTED_PROXIES));
         }
         if (rootKey != null && rootKey.secretKey().length() < LEAST_SECRET_CHARACTERS) {
             LOG.warn(

@@ -36,12 +36,8 @@ public record TrustedProxyHeaders(boolean https, String addressHeader, List<IpNe
         return new TrustedProxyHeaders(https, addressHeader, networks);
     }
 
-    /** Returns whether any peer can state its address or its transport. */
-    public boolean trustsEveryPeer() {
-        return readsHeaders() && proxies.isEmpty();
-    }
-
-    private boolean readsHeaders() {
+    /** Returns whether any forwarding header is in use. */
+    public boolean readsHeaders() {
         return https || !addressHeader.isEmpty();
     }
 

@@ -9,17 +9,26 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.types.EntityName;
+import io.spirula.common.types.IpNetwork;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.MemoryStore;
+import io.spirula.rgw.store.file.FileStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class GatewaySettingsTest {
+    private static Config config(String line) {
+        return Config.of(EntityName.client("a"), CephConf.parse("[global]\n" + line + "\n", "test.conf"));
+    }
+
     private static GatewaySettings settings(String line) {
-        return GatewaySettings.of(
-                Config.of(EntityName.client("a"), CephConf.parse("[global]\n" + line + "\n", "test.conf")), true);
+        return GatewaySettings.of(config(line), true);
     }
 
     @ParameterizedTest
@@ -84,5 +93,24 @@ class GatewaySettingsTest {
         assertThat(FrontendEndpoint.parse("beast port=80 tcp_nodelay=1")).hasSize(1);
         assertThatThrownBy(() -> FrontendEndpoint.parse("port=80 ssl_ciphers=HIGH"))
                 .hasMessageContaining("ssl_ciphers");
+    }
+
+    @Test
+    void onlyANewStandaloneStoreLimitsItsProxiesToLoopback(@TempDir Path directory) throws IOException {
+        assertThat(proxies(directory, ""))
+                .hasSize(2)
+                .allMatch(network -> network.base().isLoopbackAddress());
+        assertThat(proxies(directory, "rgw_trusted_proxies = 10.0.0.0/8"))
+                .containsExactly(IpNetwork.parse("10.0.0.0/8"));
+        Files.delete(directory.resolve("safer-defaults")); // A store of release 0.1 lacks this file.
+        assertThat(proxies(directory, "")).isEmpty();
+    }
+
+    private static List<IpNetwork> proxies(Path directory, String line) {
+        try (NettyReactor reactor = NettyReactor.start("test");
+                FileStore store = FileStore.open(directory, reactor, false)) {
+            return GatewaySettings.proxyHeaders(GatewaySettings.withDefaultsOf(store, config(line)))
+                    .proxies();
+        }
     }
 }
