@@ -36,8 +36,8 @@ public final class KmsKeyCache {
     static final int MAX_CALLS_PER_OWNER = 256;
 
     /**
-     * The time after the start of a failed call in which misses fail at once, while one call at a time probes the KMS.
-     * A request that waits for a hung KMS would keep the other uploads of its user waiting.
+     * The time after the start of a failed call in which the misses of its master key fail at once, while one call at a
+     * time probes the KMS. A request that waits for a hung KMS would keep the other uploads of its user waiting.
      */
     private static final Duration FAIL_FAST = Duration.ofSeconds(15);
 
@@ -49,15 +49,24 @@ public final class KmsKeyCache {
 
     private record Entry(IntermediateKey key, long createdNanos, long confirmedNanos) {}
 
+    private record Outage(KmsException failure, long callNanos) {
+        boolean isRecent(long nowNanos) {
+            return nowNanos - callNanos < FAIL_FAST.toNanos();
+        }
+    }
+
     private final Kms kms;
     private final Duration lifetime;
     private final Map<Slot, Entry> entries = new LruMap<>(MAX_KEYS);
     private final Map<Slot, CompletableFuture<IntermediateKey>> calls = new HashMap<>();
 
-    /** The failure of the last call if the KMS was unavailable. */
-    private @Nullable KmsException outage;
+    /**
+     * The master keys whose last call has found the KMS unavailable. The other keys are not affected, because a KMS can
+     * throttle a single key, or fail only for it.
+     */
+    private final Map<KmsKeyName, Outage> outages = new LruMap<>(MAX_KEYS);
 
-    private long lastCallNanos;
+    private @Nullable Outage lastLogged;
 
     public KmsKeyCache(Kms kms, Duration lifetime) {
         this.kms = kms;
@@ -83,8 +92,10 @@ public final class KmsKeyCache {
             if (cached != null && Math.max(0, nowNanos - cached.confirmedNanos) < lifetime.toNanos()) {
                 return completedFuture(cached.key);
             }
-            if (outage != null && !calls.isEmpty()) {
-                return CompletableFuture.failedFuture(outage);
+            Outage outage = outages.get(slot.master);
+            recentOutage = outage != null && outage.isRecent(nowNanos) ? outage.failure : null;
+            if (recentOutage != null && calls.keySet().stream().anyMatch(other -> other.master.equals(slot.master))) {
+                return CompletableFuture.failedFuture(recentOutage);
             }
             CompletableFuture<IntermediateKey> inFlight = calls.get(slot);
             if (inFlight != null) {
@@ -96,13 +107,13 @@ public final class KmsKeyCache {
             }
             result = new CompletableFuture<>();
             calls.put(slot, result);
-            recentOutage = nowNanos - lastCallNanos < FAIL_FAST.toNanos() ? outage : null;
-            lastCallNanos = nowNanos;
         }
         CompletableFuture<Entry> call = FutureFailures.attempt(() ->
                 slot.ciphertext.isEmpty() ? renew(slot.master, cached, nowNanos) : decrypt(slot, nowNanos, nowNanos));
         Futures.forward(
-                call.whenComplete((entry, error) -> finish(slot, entry, error)).thenApply(Entry::key), result);
+                call.whenComplete((entry, error) -> finish(slot, nowNanos, entry, error))
+                        .thenApply(Entry::key),
+                result);
         return recentOutage == null || result.isDone() ? result : CompletableFuture.failedFuture(recentOutage);
     }
 
@@ -138,7 +149,7 @@ public final class KmsKeyCache {
                         new Entry(new IntermediateKey(new DataKey(key), slot.ciphertext), createdNanos, nowNanos));
     }
 
-    private synchronized void finish(Slot slot, @Nullable Entry entry, @Nullable Throwable error) {
+    private synchronized void finish(Slot slot, long callNanos, @Nullable Entry entry, @Nullable Throwable error) {
         calls.keySet().remove(slot);
         if (entry != null) {
             entries.put(slot, entry);
@@ -146,13 +157,14 @@ public final class KmsKeyCache {
         if (error != null
                 && Futures.cause(error) instanceof KmsException failure
                 && failure.reason() == KmsException.Reason.UNAVAILABLE) {
-            if (outage == null) {
+            Outage outage = new Outage(failure, callNanos);
+            outages.put(slot.master, outage);
+            if (lastLogged == null || !lastLogged.isRecent(callNanos)) {
+                lastLogged = outage;
                 LOG.warn("requests with SSE-KMS fail: {}", failure.getMessage());
             }
-            outage = failure;
-        } else if (outage != null) {
-            LOG.info("the KMS answers again");
-            outage = null;
+        } else if (outages.remove(slot.master) != null && entry != null) {
+            LOG.info("the KMS answers again for the key {}", slot.master.name());
         }
     }
 }

@@ -57,12 +57,12 @@ class KmsKeyCacheTest {
         kms.fail(KmsException.Reason.UNAVAILABLE);
         assertThat(current("a")).isCompletedExceptionally();
         kms.gate = new CompletableFuture<>();
-        assertThat(List.of(current("a"), current("a"), current("b")))
+        assertThat(List.of(current("a"), current("a"), cache.stored(new KmsKeyName("a"), "other", reactor.clock())))
                 .allMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(current("k")).isCompletedWithValue(cached);
         assertThat(kms.calls).isEqualTo(3);
         kms.gate.complete(null);
-        assertThat(current("b")).isCompleted();
+        assertThat(current("a")).isCompleted();
     }
 
     @Test
@@ -82,5 +82,17 @@ class KmsKeyCacheTest {
             current("k" + i).join();
         }
         assertThat(after(Duration.ZERO)).isNotEqualTo(first);
+    }
+
+    @Test
+    void theFailuresOfOneKeyFailNoOtherKey() {
+        kms.fail(KmsException.Reason.UNAVAILABLE);
+        assertThat(current("acme.throttled")).isCompletedExceptionally();
+        kms.gate = new CompletableFuture<>();
+        assertThat(current("acme.throttled")).isCompletedExceptionally();
+
+        CompletableFuture<String> other = current("k");
+        kms.gate.complete(null);
+        assertThat(other).isCompleted();
     }
 }
