@@ -31,9 +31,14 @@ public final class EncryptionSummary {
             lines.add("Some keys have been stored without a wrapping key, here or in another zone. When all zones"
                     + " have one, run 'radosgw-admin keyring rotate --retire'.");
         }
-        if (keys.keys().stream().anyMatch(key -> key.isUnfinished() && !keys.isReplaced(key))) {
-            lines.add("A rotation has not ended. If it was interrupted, run 'radosgw-admin keyring rotate'.");
-        }
+        keys.keys().stream()
+                .filter(key -> key.isUnfinished() && !keys.isReplaced(key))
+                .map(RingKey::state)
+                .sorted()
+                .findFirst()
+                .ifPresent(state ->
+                        lines.add("A rotation has not ended. If it was interrupted, run 'radosgw-admin keyring "
+                                + (state == RingKey.State.PENDING ? "rotate" : "rewrap") + "'."));
         String all = gateway.encryption().encryptAll();
         lines.add(
                 all == null

@@ -104,7 +104,6 @@ public record GatewayMetadataBackup(List<Entry> entries) {
     }
 
     /** Returns the user with an id from a {@linkplain #decrypted decrypted} backup, or null if there is none. */
-    @org.jspecify.annotations.NullMarked
     public @Nullable User user(String id) {
         CellAddress cell = new CellAddress(TableSection.USER, Bytes.of(id));
         return entries.stream()

@@ -39,10 +39,11 @@ public final class KeyRingUpkeep {
         nextSearchNanos = reactor.clock().nanoTime();
     }
 
+    /** Does one round. Neither a damaged record nor a zone that is away holds up the other task. */
     public CompletableFuture<Void> run() {
         KeyRing ring = gateway.keyRing();
         return ring.isFinalized().getAsBoolean()
-                ? ring.store().read().thenCompose(x -> encryptRecords()).thenCompose(x -> replaceMasterKey())
+                ? ring.store().read().thenCompose(x -> CompletableFuture.allOf(encryptRecords(), replaceMasterKey()))
                 : CompletableFuture.allOf();
     }
 

@@ -18,7 +18,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,13 +57,15 @@ public record KeyRotation(KeyRing ring, List<KeyZone> zones, Reactor reactor, Co
                 .thenCompose(
                         x -> purposes.contains(KeyPurpose.TOKENS) ? rotateTokens(retires) : CompletableFuture.allOf())
                 .thenCompose(x -> synchronize())
-                .thenCompose(x -> introduce(stored, RingKey.State.ROTATING))
+                // The key of an unfinished rotation is not reused, because it may be the one that has leaked.
+                .thenCompose(x -> AsyncLoop.map(stored, this::add))
+                .thenCompose(added -> introduce(added, RingKey.State.ROTATING))
                 .thenCompose(x -> rewrap(purposes))
                 .thenCompose(x -> AsyncLoop.each(
                         retires ? stored : List.<KeyPurpose>of(), purpose -> retire(purpose, KeyUseScan.Mode.REWRAP)));
     }
 
-    /** Moves all that replaced keys wrap to the primary keys. */
+    /** Moves all that replaced keys wrap to the primary keys, which completes their rotation. */
     public CompletableFuture<Void> rewrap(Set<KeyPurpose> purposes) {
         List<KeyPurpose> stored = ofStoredData(purposes);
         return requireRing()
@@ -131,27 +132,23 @@ public record KeyRotation(KeyRing ring, List<KeyZone> zones, Reactor reactor, Co
         return ring.store()
                 .update(keys -> keys.with(
                         keys.primary(KeyPurpose.TOKENS).isEmpty() ? master.keys() : master.of(KeyPurpose.SSE)))
-                .thenCompose(keys -> introduce(
+                .thenCompose(keys -> AsyncLoop.map(
                         Stream.of(KeyPurpose.TOKENS, KeyPurpose.SSE)
                                 .filter(purpose -> keys.primary(purpose).isEmpty())
                                 .toList(),
-                        RingKey.State.ACTIVE))
+                        purpose -> keys.of(purpose).stream()
+                                .filter(RingKey::isUnfinished)
+                                .findFirst()
+                                .map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> add(purpose))))
+                .thenCompose(added -> introduce(added, RingKey.State.ACTIVE))
                 .thenCompose(x -> ring.removeMasterKey(master))
                 .thenAccept(x -> {});
     }
 
-    /** Brings a new key of each purpose to all zones, and then makes it the primary one. */
-    private CompletableFuture<Void> introduce(List<KeyPurpose> purposes, RingKey.State state) {
-        return AsyncLoop.map(
-                        purposes,
-                        purpose -> ring.store().read().thenCompose(keys -> {
-                            Optional<RingKey> begun =
-                                    keys.of(purpose).stream().findFirst().filter(RingKey::isUnfinished);
-                            begun.ifPresent(key -> out.accept("continuing the unfinished rotation to the " + key
-                                    + " of " + seconds(key.since())));
-                            return begun.map(CompletableFuture::completedFuture).orElseGet(() -> add(purpose));
-                        }))
-                .thenCompose(added -> synchronize().thenCompose(x -> advance(added, state)));
+    /** Brings new keys to all zones, and then makes them the primary ones. */
+    private CompletableFuture<Void> introduce(List<RingKey> added, RingKey.State state) {
+        return synchronize().thenCompose(x -> advance(added, state));
     }
 
     private CompletableFuture<RingKey> add(KeyPurpose purpose) {

@@ -3,7 +3,9 @@ package io.spirula.rgw.rotation;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.stream.AsyncLoop;
 import io.spirula.common.stream.LoopStep;
 import io.spirula.rgw.gateway.Bucket;
@@ -14,7 +16,6 @@ import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.WrappedDataKey;
 import io.spirula.rgw.keyring.EncryptedRecord;
-import io.spirula.rgw.keyring.EncryptingTable;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.keyring.KeySet;
 import io.spirula.rgw.keyring.RingKey;
@@ -127,18 +128,11 @@ public final class KeyUseScan {
     }
 
     private CompletableFuture<Optional<ScanPosition>> records(ScanPosition at) {
-        EncryptingTable root = gateway.uncachedRoot();
-        return at.scan(root.table(), PAGE)
+        return at.scan(gateway.uncachedRoot().table(), PAGE)
                 .thenCompose(page -> AsyncLoop.each(page.entries(), entry -> {
                             var record =
                                     new EncryptedRecord(entry.row(), new CellAddress(at.section(), entry.column()));
-                            Optional<RingKey> key = record.keyId(entry.value()).flatMap(keys::find);
-                            return record.isSecret()
-                                    ? visit(
-                                            "a user or a setting",
-                                            key,
-                                            () -> root.encryptAnew(record.row(), record.cell()))
-                                    : CompletableFuture.allOf();
+                            return record.isSecret() ? visit(record, entry.value()) : CompletableFuture.allOf();
                         })
                         .thenApply(x -> Optional.ofNullable(at.after(page))
                                 .or(() -> at.section() == TableSection.USER
@@ -155,11 +149,25 @@ public final class KeyUseScan {
                             new Position(bucket.tenant(), bucket.name(), ScanPosition.start(TableSection.UPLOAD)));
             return next.isPresent() && !at.bucket.isEmpty() || from.mode != Mode.BEFORE_ERASURE
                     ? completedFuture(next)
-                    : gateway.buckets().orphans().thenApply(orphans -> {
-                        orphans.forEach(bucket -> report(nameOf(bucket), "it is being deleted or renamed"));
-                        return next;
-                    });
+                    : gateway.buckets()
+                            .orphans()
+                            .thenCompose(orphans -> AsyncLoop.each(orphans, PARALLEL, this::reportUnlessEmpty))
+                            .thenApply(x -> next);
         });
+    }
+
+    /** Reports an orphan whose contents may reach a bucket. Clients make empty ones whenever they delete a bucket. */
+    private CompletableFuture<Void> reportUnlessEmpty(Bucket orphan) {
+        return AsyncLoop.all(
+                        List.of(TableSection.UPLOAD, TableSection.CURRENT, TableSection.DOUBTFUL),
+                        section -> ScanPosition.start(section)
+                                .scan(gateway.store().table(orphan.table()), 1)
+                                .thenApply(page -> page.entries().isEmpty()))
+                .thenAccept(isEmpty -> {
+                    if (!isEmpty) {
+                        report(nameOf(orphan), "it is being deleted or renamed");
+                    }
+                });
     }
 
     /** Scans a page of an index. A lost or damaged index must not keep the others from being scanned. */
@@ -235,6 +243,19 @@ public final class KeyUseScan {
             return CompletableFuture.allOf();
         }
         return visit(nameOf(bucket), key, rewrap);
+    }
+
+    private CompletableFuture<Void> visit(EncryptedRecord record, Bytes stored) {
+        String name = LogRateLimiter.printable(
+                "record " + record.row().utf8() + "/" + record.cell().column().utf8());
+        Optional<RingKey> key = record.keyId(stored).flatMap(keys::find);
+        try {
+            key.ifPresent(x -> record.decrypt(stored, keys));
+        } catch (StoreException e) { // A damaged record must not leave the later ones with an old key.
+            report(name, e.getMessage());
+            return CompletableFuture.allOf();
+        }
+        return visit(name, key, () -> gateway.uncachedRoot().encryptAnew(record.row(), record.cell()));
     }
 
     /** Counts or rewraps one item. A record in plain text has no key. */

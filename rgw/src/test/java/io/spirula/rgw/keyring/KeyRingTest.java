@@ -10,6 +10,7 @@ import io.spirula.rgw.admin.EncryptionSummary;
 import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.BucketObjects;
+import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
@@ -240,6 +241,11 @@ class KeyRingTest {
 
     @Test
     void aRecordIsValidOnlyInItsOwnCell() {
+        damageBob();
+        assertThatThrownBy(open().users().find("bob")::join).hasMessageContaining("damaged");
+    }
+
+    private void damageBob() {
         Table.Entry alice = ScanPosition.start(TableSection.USER)
                 .scan(stored, 1)
                 .join()
@@ -248,7 +254,57 @@ class KeyRingTest {
         stored.commit(new RowCompareAndSet(alice.row())
                         .put(new CellAddress(TableSection.USER, Bytes.of("bob")), alice.value()))
                 .join();
+    }
 
-        assertThatThrownBy(open().users().find("bob")::join).hasMessageContaining("damaged");
+    @Test
+    void aRotationAlsoReplacesTheKeysOfOneThatCannotEnd() {
+        damageBob();
+        assertThat(rotation.rotate(ALL, true).exceptionNow()).hasMessageContaining("/bob: ");
+        KeySet leaked = ring.store().reload().join();
+
+        assertThat(rotation.rotate(ALL, true)).isCompletedExceptionally();
+        assertThat(ALL)
+                .allSatisfy(purpose -> assertThat(
+                                leaked.find(ring.primary(purpose).join().id()))
+                        .isEmpty());
+    }
+
+    @Test
+    void aDamagedRecordDoesNotKeepTheMasterKeyInUse() {
+        damageBob();
+
+        s3.slow.excludesOldRelease = false;
+        ring.primary(KeyPurpose.SSE).join();
+        s3.slow.excludesOldRelease = true;
+
+        var upkeep =
+                new KeyRingUpkeep(s3.gateway, s3.reactor, () -> CompletableFuture.completedFuture(rotation.zones()));
+        assertThat(upkeep.run()).isCompletedExceptionally();
+        assertThat(ring.masterKey().join().keys()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBucketThatAnotherZoneHasDeletedHoldsUpAnErasureOnlyIfItHasObjects(boolean hasObjects) {
+        if (hasObjects) {
+            s3.sendAs("alice", "PUT", "/bucket/key", "data", SSE);
+        }
+        CellAddress cell = BucketRegistry.cell("", "bucket");
+        RowCompareAndSet deletion = new RowCompareAndSet(BucketRegistry.row())
+                .remove(
+                        cell,
+                        stored.read(BucketRegistry.row(), List.of(cell)).join().get(cell));
+        s3.gateway
+                .buckets()
+                .prepare(deletion)
+                .thenCompose(x -> stored.commit(deletion))
+                .join();
+        rotation.rotate(ALL, true).join();
+
+        if (hasObjects) {
+            assertThatThrownBy(this::eraseOldKeys).hasMessageContaining("being deleted");
+        } else {
+            eraseOldKeys();
+        }
     }
 }
