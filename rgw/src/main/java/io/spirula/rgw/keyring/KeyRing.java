@@ -60,6 +60,12 @@ public record KeyRing(
                 : completedFuture(false);
     }
 
+    /** Returns whether the ring {@link #exists} as it was last read, which a gateway does every few seconds. */
+    public boolean isKnownToExist() {
+        return isFinalized.getAsBoolean()
+                && store.known().primary(KeyPurpose.SSE).isPresent();
+    }
+
     /** Wraps the data key of an object with SSE-S3. */
     public CompletableFuture<Bytes> wrap(DataKey key) {
         return primary(KeyPurpose.SSE).thenApply(primary -> primary.dataKey().wrap(key));

@@ -27,6 +27,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.EvaluationBudget;
+import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.policy.PrincipalBindings;
 import io.spirula.rgw.policy.PrincipalName;
 import io.spirula.rgw.store.Table;
@@ -365,5 +366,16 @@ public record RequestContext(
             attempt.edited = present;
             return edit.apply(present);
         });
+    }
+
+    /**
+     * Returns a policy from this request if all gateways can evaluate it. Fails with {@code error} if a condition key
+     * is unknown, and with NotImplemented if a gateway of release 0.1 may have to read its {@code kms:} actions.
+     */
+    public PolicyDocument requireSupported(PolicyDocument policy, S3Error error) {
+        S3Error.NOT_IMPLEMENTED.throwIf(
+                policy.namesKms() && !gateway().keyRing().isKnownToExist(),
+                "Policies with kms: actions need 'radosgw-admin upgrade finalize' in all zones.");
+        return policy.requireKnownKeys(error);
     }
 }

@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyDocument {
     private final String text;
     private final List<Statement> statements;
+    private final boolean namesKms;
 
-    private PolicyDocument(String text, List<Statement> statements) {
+    private PolicyDocument(String text, List<Statement> statements, boolean namesKms) {
         this.text = text;
+        this.namesKms = namesKms;
         this.statements = statements;
     }
 
@@ -55,7 +57,9 @@ public final class PolicyDocument {
     }
 
     static PolicyDocument of(PolicyParser.PolicyType kind, String text) {
-        return new PolicyDocument(text, new PolicyParser(kind).parse(text));
+        PolicyParser parser = new PolicyParser(kind);
+        List<Statement> statements = parser.parse(text);
+        return new PolicyDocument(text, statements, parser.namesKms());
     }
 
     /**
@@ -96,7 +100,13 @@ public final class PolicyDocument {
                         text,
                         statements.stream()
                                 .map(statement -> statement.withoutGrantsTo(reused))
-                                .toList());
+                                .toList(),
+                        namesKms);
+    }
+
+    /** Returns whether the policy names an action of KMS, so that release 0.1 cannot parse it. */
+    public boolean namesKms() {
+        return namesKms;
     }
 
     /** Returns the document as the client sent it. */

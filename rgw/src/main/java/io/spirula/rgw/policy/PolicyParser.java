@@ -66,6 +66,8 @@ final class PolicyParser {
     /** True if the document's version has policy variables. */
     private boolean variables;
 
+    private boolean namesKms;
+
     PolicyParser(PolicyType kind) {
         this.kind = kind;
     }
@@ -190,7 +192,13 @@ final class PolicyParser {
         if (actions.isEmpty()) {
             throw invalid("Policy has invalid action: " + pattern);
         }
+        namesKms |= actions.stream().allMatch(action -> action.toString().startsWith("kms:"));
         return actions.stream();
+    }
+
+    /** Returns whether the parsed policy has an action pattern that matches only actions of KMS. */
+    boolean namesKms() {
+        return namesKms;
     }
 
     private ElementMatcher<ArnPattern> resources(JsonNode statement) {

@@ -41,6 +41,8 @@ class SseKmsTest {
     private final IamFixture iam = new IamFixture(s3);
 
     SseKmsTest() {
+        s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
+
         s3.sendAs("root1", "PUT", "/one", "");
         s3.send("PUT", "/bucket");
     }
@@ -310,5 +312,32 @@ class SseKmsTest {
                         put("alice", "/bucket/a", "common"), s3.sendAs("alice", "PUT", "/bucket?encryption", rule(""))))
                 .extracting(Answer::status)
                 .containsOnly(501);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kms:Decrypt, true", "*:GenerateData*, true", "*, false"})
+    void policiesThatTheOldReleaseCannotParseWaitForTheFinalization(String action, boolean isRefused) {
+        member();
+        s3.slow.excludesOldRelease = false;
+        String own = policy("Deny", action, "*");
+        String ofResource = own.replace("\"Effect\"", "\"Principal\":\"*\",\"Effect\"");
+        String trust = IamFixture.trust("*").replace("sts:TagSession", action);
+        assertThat(List.of(
+                        iam.send(
+                                "root1", "PutUserPolicy", "UserName", "anna", "PolicyName", "p", "PolicyDocument", own),
+                        iam.send("root1", "CreatePolicy", "PolicyName", "p", "PolicyDocument", own),
+                        iam.send("root1", "CreateRole", "RoleName", "r", "AssumeRolePolicyDocument", trust),
+                        iam.send(
+                                "alice",
+                                "CreateTopic",
+                                "Name",
+                                "t",
+                                "Attributes.entry.1.key",
+                                "Policy",
+                                "Attributes.entry.1.value",
+                                ofResource),
+                        s3.sendAs("alice", "PUT", "/bucket?policy", ofResource)))
+                .extracting(Answer::status)
+                .allMatch(status -> isRefused ? status == 501 : status < 300);
     }
 }

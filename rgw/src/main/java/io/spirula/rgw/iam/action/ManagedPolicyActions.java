@@ -71,8 +71,10 @@ final class ManagedPolicyActions {
         S3Error.LIMIT_EXCEEDED.throwIf(
                 text.chars().filter(c -> !Character.isWhitespace(c)).count() > MAX_DOCUMENT,
                 "A managed policy has up to " + MAX_DOCUMENT + " characters besides white space.");
-        return PolicyDocument.ofIdentity(text, request.caller().policyTenant())
-                .requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT)
+        return request.call()
+                .requireSupported(
+                        PolicyDocument.ofIdentity(text, request.caller().policyTenant()),
+                        S3Error.MALFORMED_POLICY_DOCUMENT)
                 .text();
     }
 

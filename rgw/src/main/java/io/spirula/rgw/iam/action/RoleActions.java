@@ -105,7 +105,9 @@ final class RoleActions {
     private static PolicyDocument trustPolicy(IamRequest request, String parameter) {
         S3Error.LIMIT_EXCEEDED.throwIf(
                 request.required(parameter).length() > MAX_TRUST_POLICY, "The trust policy is too long.");
-        return PolicyDocument.ofRole(request.required(parameter)).requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
+        return request.call()
+                .requireSupported(
+                        PolicyDocument.ofRole(request.required(parameter)), S3Error.MALFORMED_POLICY_DOCUMENT);
     }
 
     static String description(IamRequest request, String otherwise) {

@@ -166,7 +166,8 @@ final class StsActions {
         String document = request.find("Policy");
         if (document != null) {
             S3Error.PACKED_POLICY_TOO_LARGE.throwIf(document.length() > MAX_POLICY);
-            PolicyDocument.ofIdentity(document, tenant).requireKnownKeys(S3Error.MALFORMED_POLICY_DOCUMENT);
+            request.call()
+                    .requireSupported(PolicyDocument.ofIdentity(document, tenant), S3Error.MALFORMED_POLICY_DOCUMENT);
             policies.add(document);
         }
         return AsyncLoop.each(

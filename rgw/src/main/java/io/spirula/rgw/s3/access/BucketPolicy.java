@@ -25,9 +25,10 @@ public final class BucketPolicy {
         boolean bindsOwner = "true".equalsIgnoreCase(call.headers().get("x-amz-confirm-remove-self-bucket-access"));
         return call.document().thenCompose(body -> {
             S3Error.MALFORMED_POLICY.throwIf(body.size() > MAX_BYTES, "A policy has at most " + MAX_BYTES + " bytes.");
-            PolicyDocument policy = PolicyDocument.ofBucket(
-                            body.utf8(), call.bucket().tenant(), call.bucket().name())
-                    .requireKnownKeys(S3Error.MALFORMED_POLICY);
+            PolicyDocument policy = call.requireSupported(
+                    PolicyDocument.ofBucket(
+                            body.utf8(), call.bucket().tenant(), call.bucket().name()),
+                    S3Error.MALFORMED_POLICY);
             return call.bind(policy.principalNames())
                     .thenCompose(bindings -> call.updateBucket(204, bucket -> {
                         call.access().settings(bucket).block().requireAllowed(policy);

@@ -95,7 +95,9 @@ public final class TopicOperations {
         if (policy.isEmpty()) {
             return CompletableFuture.completedFuture(attributes);
         }
-        return call.bind(PolicyDocument.ofTopic(policy).principalNames()).thenApply(bindings -> {
+        PolicyDocument parsed =
+                call.requireSupported(PolicyDocument.ofTopic(policy), S3Error.MALFORMED_POLICY_DOCUMENT);
+        return call.bind(parsed.principalNames()).thenApply(bindings -> {
             Map<String, String> bound = new TreeMap<>(attributes);
             bound.put(Topic.POLICY_BINDINGS, bindings.text());
             return bound;
