@@ -41,6 +41,9 @@ public final class KmsKeyCache {
      */
     private static final Duration FAIL_FAST = Duration.ofSeconds(15);
 
+    /** The time from which a failed call has hung. A KMS that refuses sooner, such as a sealed one, is asked again. */
+    static final Duration HUNG = Duration.ofSeconds(1);
+
     /** An intermediate key, with the ciphertext from which the KMS recovers it. */
     public record IntermediateKey(DataKey key, String ciphertext) {}
 
@@ -49,7 +52,7 @@ public final class KmsKeyCache {
 
     private record Entry(IntermediateKey key, long createdNanos, long confirmedNanos) {}
 
-    private record Outage(KmsException failure, long callNanos) {
+    private record Outage(KmsException failure, long callNanos, boolean hasHung) {
         boolean isRecent(long nowNanos) {
             return nowNanos - callNanos < FAIL_FAST.toNanos();
         }
@@ -75,15 +78,16 @@ public final class KmsKeyCache {
 
     /** Returns the intermediate key for a new object. */
     public CompletableFuture<IntermediateKey> current(KmsKeyName master, Clock clock) {
-        return find(new Slot(master, ""), clock.nanoTime());
+        return find(new Slot(master, ""), clock);
     }
 
     /** Returns the intermediate key of a stored object. */
     public CompletableFuture<IntermediateKey> stored(KmsKeyName master, String ciphertext, Clock clock) {
-        return find(new Slot(master, ciphertext), clock.nanoTime());
+        return find(new Slot(master, ciphertext), clock);
     }
 
-    private CompletableFuture<IntermediateKey> find(Slot slot, long nowNanos) {
+    private CompletableFuture<IntermediateKey> find(Slot slot, Clock clock) {
+        long nowNanos = clock.nanoTime();
         Entry cached;
         KmsException recentOutage;
         CompletableFuture<IntermediateKey> result;
@@ -93,7 +97,7 @@ public final class KmsKeyCache {
                 return completedFuture(cached.key);
             }
             Outage outage = outages.get(slot.master);
-            recentOutage = outage != null && outage.isRecent(nowNanos) ? outage.failure : null;
+            recentOutage = outage != null && outage.hasHung && outage.isRecent(nowNanos) ? outage.failure : null;
             if (recentOutage != null && calls.keySet().stream().anyMatch(other -> other.master.equals(slot.master))) {
                 return CompletableFuture.failedFuture(recentOutage);
             }
@@ -111,7 +115,7 @@ public final class KmsKeyCache {
         CompletableFuture<Entry> call = FutureFailures.attempt(() ->
                 slot.ciphertext.isEmpty() ? renew(slot.master, cached, nowNanos) : decrypt(slot, nowNanos, nowNanos));
         Futures.forward(
-                call.whenComplete((entry, error) -> finish(slot, nowNanos, entry, error))
+                call.whenComplete((entry, error) -> finish(slot, nowNanos, clock.nanoTime(), entry, error))
                         .thenApply(Entry::key),
                 result);
         return recentOutage == null || result.isDone() ? result : CompletableFuture.failedFuture(recentOutage);
@@ -149,7 +153,8 @@ public final class KmsKeyCache {
                         new Entry(new IntermediateKey(new DataKey(key), slot.ciphertext), createdNanos, nowNanos));
     }
 
-    private synchronized void finish(Slot slot, long callNanos, @Nullable Entry entry, @Nullable Throwable error) {
+    private synchronized void finish(
+            Slot slot, long callNanos, long endNanos, @Nullable Entry entry, @Nullable Throwable error) {
         calls.keySet().remove(slot);
         if (entry != null) {
             entries.put(slot, entry);
@@ -157,7 +162,7 @@ public final class KmsKeyCache {
         if (error != null
                 && Futures.cause(error) instanceof KmsException failure
                 && failure.reason() == KmsException.Reason.UNAVAILABLE) {
-            Outage outage = new Outage(failure, callNanos);
+            Outage outage = new Outage(failure, callNanos, endNanos - callNanos >= HUNG.toNanos());
             outages.put(slot.master, outage);
             if (lastLogged == null || !lastLogged.isRecent(callNanos)) {
                 lastLogged = outage;

@@ -20,6 +20,8 @@ public enum CannedAcl {
             "log-delivery-write",
             new Grant(Group.LOG_DELIVERY, Permission.WRITE),
             new Grant(Group.LOG_DELIVERY, Permission.READ_ACP)),
+    /** On AWS, this also lets EC2 read. No such service exists here. */
+    AWS_EXEC_READ("aws-exec-read"),
     BUCKET_OWNER_READ("bucket-owner-read"),
     BUCKET_OWNER_FULL_CONTROL("bucket-owner-full-control");
 

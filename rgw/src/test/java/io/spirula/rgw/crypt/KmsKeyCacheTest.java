@@ -20,6 +20,14 @@ class KmsKeyCacheTest {
         return cache.current(new KmsKeyName(name), reactor.clock()).thenApply(KmsKeyCache.IntermediateKey::ciphertext);
     }
 
+    private void timeOut(String name) {
+        kms.gate = new CompletableFuture<>();
+        var hung = current(name);
+        reactor.advance(KmsKeyCache.HUNG);
+        kms.gate.completeExceptionally(new KmsException(KmsException.Reason.UNAVAILABLE, "no answer"));
+        assertThat(hung).isCompletedExceptionally();
+    }
+
     private String after(Duration time) {
         reactor.advance(time);
         return current("k").join();
@@ -52,10 +60,19 @@ class KmsKeyCacheTest {
     }
 
     @Test
-    void duringAnOutageMissesFailAtOnceAndOneCallProbes() {
-        String cached = after(Duration.ZERO);
+    void theFirstRequestAfterAnUnsealingSucceeds() {
         kms.fail(KmsException.Reason.UNAVAILABLE);
-        assertThat(current("a")).isCompletedExceptionally();
+        assertThat(current("k")).isCompletedExceptionally();
+        kms.gate = new CompletableFuture<>();
+        var next = current("k");
+        kms.gate.complete(null);
+        assertThat(next).isCompleted();
+    }
+
+    @Test
+    void whileTheKmsHangsMissesFailAtOnceAndOneCallProbes() {
+        String cached = after(Duration.ZERO);
+        timeOut("a");
         kms.gate = new CompletableFuture<>();
         assertThat(List.of(current("a"), current("a"), cache.stored(new KmsKeyName("a"), "other", reactor.clock())))
                 .allMatch(CompletableFuture::isCompletedExceptionally);
@@ -86,8 +103,7 @@ class KmsKeyCacheTest {
 
     @Test
     void theFailuresOfOneKeyFailNoOtherKey() {
-        kms.fail(KmsException.Reason.UNAVAILABLE);
-        assertThat(current("acme.throttled")).isCompletedExceptionally();
+        timeOut("acme.throttled");
         kms.gate = new CompletableFuture<>();
         assertThat(current("acme.throttled")).isCompletedExceptionally();
 

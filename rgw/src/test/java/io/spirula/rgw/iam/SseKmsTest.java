@@ -340,4 +340,18 @@ class SseKmsTest {
                 .extracting(Answer::status)
                 .allMatch(status -> isRefused ? status == 501 : status < 300);
     }
+
+    @Test
+    void aPlainCopyOntoItselfAppliesTheBucketsDefaultEncryption() {
+        s3.sendAs("alice", "PUT", "/bucket/old", "hello");
+        assertThat(status("alice", "PUT", "/bucket/old", "x-amz-copy-source", "/bucket/old"))
+                .isEqualTo(400);
+        s3.sendAs("alice", "PUT", "/bucket?encryption", rule(""));
+
+        assertThat(status("alice", "PUT", "/bucket/old", "x-amz-copy-source", "/bucket/old"))
+                .isEqualTo(200);
+
+        assertThat(s3.send("HEAD", "/bucket/old").headers().get(SSE)).isEqualTo("aws:kms");
+        assertThat(s3.send("GET", "/bucket/old").body()).isEqualTo("hello");
+    }
 }

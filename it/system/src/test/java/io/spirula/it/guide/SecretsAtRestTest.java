@@ -96,6 +96,8 @@ class SecretsAtRestTest {
         plantInMonitors();
         plantInGateway("-c disk1/ceph.conf");
         run("ceph-monstore-tool cluster.backup backup -c disk1/ceph.conf").ok();
+        String verdict = isEncrypted ? "SSE-S3 are protected by key file" : "SSE-S3 are NOT protected";
+        Await.that("the gateway reports", () -> run("spirula doctor disk1").ok().out(), said -> said.contains(verdict));
 
         assertRevealsAllUnless(isEncrypted);
     }

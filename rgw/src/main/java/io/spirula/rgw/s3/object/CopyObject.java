@@ -49,7 +49,7 @@ public final class CopyObject implements S3Operation {
             if (onItself
                     && !replace
                     && !headers.has("x-amz-storage-class")
-                    && !ServerSideEncryption.isRequested(headers)) {
+                    && object.encryption().key() == null) {
                 throw S3Error.INVALID_REQUEST.exception(
                         "This copy request is illegal because it copies an object to itself without changing it.");
             }

@@ -36,7 +36,7 @@ class DefaultOwnershipTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "private", "bucket-owner-read", "bucket-owner-full-control"})
+    @ValueSource(strings = {"", "private", "aws-exec-read", "bucket-owner-read", "bucket-owner-full-control"})
     void anUploaderKeepsNothing(String acl) {
         assertThat(status("bob", "PUT", "/bkt/o", "x-amz-acl", acl)).isEqualTo(200);
         assertThat(status("alice", "GET", "/bkt/o")).isEqualTo(200);
