@@ -7,9 +7,13 @@ import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.StorageUsage;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.policy.PrincipalBindings;
+import io.spirula.rgw.policy.PrincipalName;
 import io.spirula.rgw.ratelimit.RateLimit;
 import io.spirula.rgw.repair.BucketIndexRepair;
 import io.spirula.rgw.repair.RepairProgress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -75,14 +79,24 @@ public record BucketAdmin(GatewayStorageLayer gateway) {
                     }
                     String name = parameters.text("bucket-new-name");
                     Bucket moved = bucket.moved(user, name.isEmpty() ? bucket.name() : name);
-                    return gateway.buckets().move(bucket, moved).thenApply(done -> {
-                        if (!done) {
-                            throw AdminError.BUCKET_EXISTS.exception(
-                                    "(17) File exists: the name is taken, or the bucket was changed meanwhile");
-                        }
-                        return moved;
-                    });
+                    return gateway.users().find(bucket.owner()).thenCompose(former -> move(bucket, former, moved));
                 }));
+    }
+
+    /** Moves a bucket, and records its former owner, whose objects a later user with that ID must not inherit. */
+    private CompletableFuture<Bucket> move(Bucket before, @Nullable User former, Bucket after) {
+        PrincipalBindings owners = PrincipalBindings.join(List.of(
+                PrincipalBindings.ofStored(before.document(PrincipalBindings.OF_FORMER_OWNERS)),
+                PrincipalBindings.of(
+                        PrincipalName.ofUserId(before.owner()), former == null ? "" : former.incarnation())));
+        Bucket moved = after.withDocument(
+                PrincipalBindings.OF_FORMER_OWNERS,
+                owners.without(PrincipalName.ofUserId(after.owner())).toStored());
+        return gateway.buckets().move(before, moved).thenApply(done -> {
+            AdminError.BUCKET_EXISTS.throwUnless(
+                    done, "(17) File exists: the name is taken, or the bucket was changed meanwhile");
+            return moved;
+        });
     }
 
     /**

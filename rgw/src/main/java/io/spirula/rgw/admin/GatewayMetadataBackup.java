@@ -13,6 +13,7 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IamEntityRegistry;
+import io.spirula.rgw.iam.SessionRevocation;
 import io.spirula.rgw.keyring.EncryptedRecord;
 import io.spirula.rgw.keyring.KeyRing;
 import io.spirula.rgw.keyring.KeySet;
@@ -227,7 +228,8 @@ public record GatewayMetadataBackup(List<Entry> entries) {
      */
     private static CompletableFuture<Boolean> restore(GatewayStorageLayer gateway, Entry entry, Set<String> ids) {
         if (entry.cell.section() == TableSection.USER) {
-            return gateway.users().replace(null, User.CODEC.fromBytes(entry.value));
+            return gateway.users()
+                    .replace(null, new SessionRevocation(gateway).restored(User.CODEC.fromBytes(entry.value)));
         }
         if (entry.cell.section() == TableSection.BUCKET) {
             Bucket bucket = Bucket.CODEC.fromBytes(entry.value);
@@ -241,7 +243,7 @@ public record GatewayMetadataBackup(List<Entry> entries) {
         IamEntityRegistry<?> entities =
                 IamEntityRegistry.ofKind(gateway, entry.row.utf8().substring(SETTINGS.size()));
         if (entities != null) {
-            return entities.restore(entry.cell.column().utf8(), entry.value.utf8());
+            return entities.restore(entry.cell.column().utf8(), entry.value.utf8(), new SessionRevocation(gateway));
         }
         return gateway.root().commit(new RowCompareAndSet(entry.row).replace(entry.cell, null, entry.value));
     }

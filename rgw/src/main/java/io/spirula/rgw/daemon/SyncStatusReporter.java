@@ -3,11 +3,13 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.common.stream.FutureFailures;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
 import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.EncryptionSummary;
 import io.spirula.rgw.admin.SyncStatusDocument;
+import io.spirula.rgw.operation.DefaultOwnership;
 import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.store.rados.GatewayPools;
@@ -17,11 +19,13 @@ import io.spirula.rgw.zone.RealmMembership;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
  * Reports the status of the replication, the damaged bucket indexes, the overdue backlogs of packing and the failing
- * tasks to the manager, which shows them in its API and as health checks. It also says what the gateway encrypts.
+ * tasks to the manager, which shows them in its API and as health checks. It also says what the gateway encrypts, and
+ * who owns uploaded objects.
  *
  * @param metadata describes the gateway, with the names that Ceph's rgw_rados.cc uses
  */
@@ -37,19 +41,30 @@ record SyncStatusReporter(
 
     /** Reports until the reactor is closed. */
     void start() {
-        reactor.execute(this::report);
+        reactor.execute(() -> report("", readOwnership()));
     }
 
-    private void report() {
+    /** Returns whether the operator has chosen the owner of objects, as text; empty if that cannot be read. */
+    private CompletableFuture<String> readOwnership() {
+        CompletableFuture<String> read = FutureFailures.attempt(() -> DefaultOwnership.ofNewBuckets(site.gateway()))
+                .thenApply(chosen -> String.valueOf(chosen.isPresent()));
+        return tasks.run("read the default ownership", () -> read).thenCompose(x -> read.exceptionally(logged -> ""));
+    }
+
+    /** Sends a report without waiting for the store, whose failures it has to tell. */
+    private void report(String wasChosen, CompletableFuture<String> lookup) {
+        String isChosen = lookup.getNow(wasChosen);
+        CompletableFuture<String> next = lookup.isDone() && !Boolean.parseBoolean(isChosen) ? readOwnership() : lookup;
         String damaged = indexes.damaged().stream().map(BucketAdmin::name).collect(Collectors.joining("\n"));
         String failing = String.join("\n", tasks.lastingFailures());
         String backlogs = packer.overdueBacklogs(GatewayPools.DATA).stream()
                 .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
                 .collect(Collectors.joining("\n"));
-        reactor.schedule(INTERVAL, this::report);
+        reactor.schedule(INTERVAL, () -> report(isChosen, next));
         Map<String, String> status =
                 new TreeMap<>(Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs));
         status.put("encryption", String.join("\n", EncryptionSummary.of(site.gateway())));
+        status.put(DefaultOwnership.STATUS_KEY, isChosen);
         RealmMembership membership = site.membership();
         if (!membership.isInRealm()) {
             ClusterAccess.reportService(rados, "rgw", new MgrOpen.Service(metadata, status));

@@ -167,9 +167,14 @@ public final class CallerResolver {
         SortedMap<String, String> tags = new TreeMap<>(role.tags());
         tags.putAll(assumed.tags());
         String id = role.id() + ":" + assumed.session();
+        // The suspension of the user's own account also applies in the role of another owner.
+        CompletableFuture<User> ofRole = owner(user.account(), user)
+                .thenCompose(own -> own.id().equals(role.account())
+                        ? CompletableFuture.completedFuture(own)
+                        : owner(role.account(), user));
         return requester(identity, role.tenant(), List.of(role.policies()), session, pace)
                 .thenCombine(
-                        owner(role.account(), user),
+                        ofRole,
                         (requester, owner) ->
                                 new Caller(requester, key, role.tenant(), user, owner, id, session, tags));
     }

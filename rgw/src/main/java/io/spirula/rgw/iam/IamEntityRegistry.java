@@ -114,11 +114,13 @@ public record IamEntityRegistry<T extends IamEntityRegistry.IamEntity>(
     }
 
     /** Restores an IAM entity from a backup entry, unless its ID or key is taken. Returns whether it was stored. */
-    public CompletableFuture<Boolean> restore(String name, String text) {
-        return name.startsWith(ID) ? add(IamJson.parse(text, type)) : CompletableFuture.completedFuture(false);
+    public CompletableFuture<Boolean> restore(String name, String text, SessionRevocation sessions) {
+        return name.startsWith(ID)
+                ? add(sessions.restored(IamJson.parse(text, type)))
+                : CompletableFuture.completedFuture(false);
     }
 
-    private CompletableFuture<Boolean> add(T entity) {
+    private CompletableFuture<Boolean> add(IamEntity entity) {
         Edit byId = new Edit(ID + entity.id(), null, IamJson.text(entity));
         Edit byKey = new Edit(KEY + entity.key(), null, entity.id());
         return settings.replace(kind, List.of(byId, byKey));

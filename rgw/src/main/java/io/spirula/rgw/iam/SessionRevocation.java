@@ -32,6 +32,21 @@ public record SessionRevocation(GatewayStorageLayer gateway) {
         return user.withSetting(UserSettingNames.SESSION_EPOCH, gateway.uniqueName());
     }
 
+    /** Returns a user from a backup without the sessions that its deletion, or an earlier revocation, has ended. */
+    public User restored(User user) {
+        return isFinalized() ? withoutSessions(user) : user;
+    }
+
+    /** Returns an entity from a backup like {@link #restored(User)}. */
+    IamEntityRegistry.IamEntity restored(IamEntityRegistry.IamEntity entity) {
+        return entity instanceof Role role && isFinalized() ? role.withSessionEpoch(gateway.uniqueName()) : entity;
+    }
+
+    /** Returns false while a new epoch would also refuse the future sessions from this zone's gateways of 0.1.0. */
+    private boolean isFinalized() {
+        return gateway.keyRing().isFinalized().getAsBoolean();
+    }
+
     /**
      * Ends all sessions of a role, and those that they have started. Fails with NoSuchEntity if there is no such role.
      *

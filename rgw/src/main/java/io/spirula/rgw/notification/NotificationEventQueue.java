@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -293,7 +293,7 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
         if (known != null && mustWait(arn, latest) && !isExpired(event.event, known)) {
             return CompletableFuture.completedFuture(null);
         }
-        return withTopic(arn, topic -> {
+        return withTopic(arn, event.event.owner(), (topic, isSuspended) -> {
             if (topic == null || !topic.owner().equals(event.event.owner())) {
                 return discard(event, "the topic has been deleted");
             }
@@ -306,6 +306,10 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
             if (mustWait(arn, latest)) {
                 lives.put(arn, timeToLive(topic));
                 return CompletableFuture.completedFuture(null);
+            }
+            if (isSuspended) {
+                pause(arn, "the topic's owner is suspended");
+                return CompletableFuture.allOf();
             }
             Bytes document = EventDocument.withOpaqueData(event.event.document(), topic.attribute(Topic.OPAQUE_DATA));
             return sender.send(topic, event.key, document)
@@ -320,10 +324,9 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
      */
     private boolean noteAnswer(QueuedEvent event, @Nullable Throwable error) {
         String arn = event.event.topic();
-        String task = "send events to " + arn;
         if (error == null) {
             paused.remove(arn);
-            gateway.background().succeeded(task);
+            gateway.background().succeeded(sending(arn));
             gateway.background().succeeded(keeping(arn));
             return true;
         }
@@ -331,9 +334,17 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
         if (refused.size() > PAGE) {
             refused.removeFirst();
         }
-        paused.put(arn, gateway.clock().now().plus(PAUSE));
-        gateway.background().failed(task, FutureFailures.text(error));
+        pause(arn, FutureFailures.text(error));
         return false;
+    }
+
+    private void pause(String arn, String reason) {
+        paused.put(arn, gateway.clock().now().plus(PAUSE));
+        gateway.background().failed(sending(arn), reason);
+    }
+
+    private static String sending(String arn) {
+        return "send events to " + arn;
     }
 
     /** Removes an event that was never delivered. */
@@ -352,10 +363,13 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
     }
 
     /**
-     * Reads a topic and passes it to {@code step}. The steps for one topic start in call order, even if the reads
-     * complete out of order.
+     * Passes a topic, and whether its owner is suspended, to {@code step}. The steps for one topic start in call order,
+     * even if the reads complete out of order.
      */
-    private CompletableFuture<Void> withTopic(String arn, Function<@Nullable Topic, CompletableFuture<Void>> step) {
+    private CompletableFuture<Void> withTopic(
+            String arn, String owner, BiFunction<@Nullable Topic, Boolean, CompletableFuture<Void>> step) {
+        CompletableFuture<Boolean> suspension =
+                gateway.users().find(owner).thenApply(user -> user != null && user.suspended());
         CompletableFuture<@Nullable Topic> topic = topics.find(Objects.requireNonNull(Arn.parse(arn)));
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> earlier = lastStarts.put(arn, started);
@@ -364,11 +378,11 @@ public final class NotificationEventQueue implements ObjectChangeObserver {
             started.complete(null);
         };
         return (earlier == null ? topic : earlier.thenCompose(unused -> topic))
-                .thenCompose(read -> {
-                    CompletableFuture<Void> ended = step.apply(read);
+                .thenCompose(read -> suspension.thenCompose(isSuspended -> {
+                    CompletableFuture<Void> ended = step.apply(read, isSuspended);
                     releaseNext.run();
                     return ended;
-                })
+                }))
                 .whenComplete((ignored, done) -> releaseNext.run()); // The topic's lookup or the step may have thrown.
     }
 

@@ -145,6 +145,15 @@ public final class Authorizer {
                         ConditionContextBuilder.of(call, action));
     }
 
+    /** Decodes the ACL of an object or an upload, with the bindings of its bucket's former owners. */
+    public static AccessControlList objectAcl(Bucket bucket, Bytes stored, String owner) {
+        AccessControlList acl = AccessControlList.ofStored(stored, owner);
+        String former = bucket.document(PrincipalBindings.OF_FORMER_OWNERS);
+        return former == null
+                ? acl
+                : acl.withBindings(PrincipalBindings.join(List.of(acl.bindings(), new PrincipalBindings(former))));
+    }
+
     /** Returns the settings of a bucket that decide who may use it. */
     public BucketAccessSettings settings(Bucket bucket) {
         return settings(bucket, Caller.ANONYMOUS.identity());

@@ -20,7 +20,8 @@ record BucketRules(RequestContext call) {
     @Nullable
     S3Exception allowed(Action action) {
         ObjectVersion version = call.version();
-        return allowed(action, version == null ? null : AccessControlList.ofStored(version.acl(), version.owner()));
+        return allowed(
+                action, version == null ? null : Authorizer.objectAcl(call.bucket(), version.acl(), version.owner()));
     }
 
     @Nullable

@@ -23,6 +23,9 @@ public enum DefaultOwnership {
     public static final String ADVICE = "S3 users keep their access to what they upload to the buckets of others;"
             + " 'radosgw-admin ownership set --object-owner=bucket-owner' ends that";
 
+    /** The key in a gateway's status report whose value is "false" while the operator has made no choice. */
+    public static final String STATUS_KEY = "ownership_chosen";
+
     /** The name of the bucket's attribute, and of the global setting. */
     static final String DOCUMENT = "default-ownership";
 

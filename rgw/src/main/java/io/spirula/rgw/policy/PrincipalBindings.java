@@ -3,6 +3,7 @@ package io.spirula.rgw.policy;
 import io.spirula.rgw.message.UriEncoding;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,12 @@ import org.jspecify.annotations.Nullable;
 public record PrincipalBindings(String text) {
     public static final PrincipalBindings NONE = new PrincipalBindings("");
 
+    /**
+     * The name of the bucket attribute with the bindings of its former owners. The ACLs of objects do not bind the user
+     * who owned their bucket at the time.
+     */
+    public static final String OF_FORMER_OWNERS = "former-owners";
+
     /** Decodes the result of {@link #toStored}. */
     public static PrincipalBindings ofStored(@Nullable String stored) {
         return stored == null ? NONE : new PrincipalBindings(stored);
@@ -24,7 +31,7 @@ public record PrincipalBindings(String text) {
         return new PrincipalBindings(key(name) + UriEncoding.encode(incarnation) + "]");
     }
 
-    /** Combines the bindings of different names. */
+    /** Combines bindings. The first one of a name counts. */
     public static PrincipalBindings join(List<PrincipalBindings> all) {
         return new PrincipalBindings(all.stream().map(PrincipalBindings::text).collect(Collectors.joining()));
     }
@@ -40,7 +47,15 @@ public record PrincipalBindings(String text) {
         return start < 0 ? NONE : new PrincipalBindings(text.substring(start, text.indexOf(']', start) + 1));
     }
 
-    PrincipalBindings without(PrincipalName name) {
+    /** Adds the bindings that a replaced policy had for the unused names in its successor, so that they stay closed. */
+    public PrincipalBindings keeping(@Nullable String replaced, PolicyDocument successor) {
+        Stream<PrincipalBindings> kept = successor.principalNames().stream()
+                .filter(name -> only(name).equals(NONE))
+                .map(ofStored(replaced)::only);
+        return join(Stream.concat(Stream.of(this), kept).toList());
+    }
+
+    public PrincipalBindings without(PrincipalName name) {
         return new PrincipalBindings(text.replace(only(name).text, ""));
     }
 

@@ -77,6 +77,11 @@ final class RevocationFixture implements AutoCloseable {
     final List<String> cookies = new ArrayList<>();
     /** The names of the topics to which events have been sent. */
     final List<String> notified = new ArrayList<>();
+
+    final NotificationEventQueue events = new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
+        notified.add(topic.name());
+        return CompletableFuture.allOf();
+    });
     /** The access key of the present member with the name ann. */
     String ann = "";
 
@@ -93,10 +98,7 @@ final class RevocationFixture implements AutoCloseable {
         createRole("second");
         ok("alice", "PUT", "/open", "", "x-amz-grant-write", SIGNED);
         RootFixture.start(s3, "root");
-        s3.gateway.observe(new NotificationEventQueue(s3.gateway, (topic, key, document) -> {
-            notified.add(topic.name());
-            return CompletableFuture.allOf();
-        }));
+        s3.gateway.observe(events);
     }
 
     private static CompletableFuture<OidcTransport.Reply> serve(URI uri, Map<String, String> headers, String form) {

@@ -9,8 +9,12 @@ import static io.spirula.rgw.iam.RevocationFixture.writing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.aws.AwsCredentials;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.BucketAdmin;
+import io.spirula.rgw.admin.GatewayMetadataBackup;
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.daemon.RootFixture;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.iam.action.AwsQueryProtocol;
 import io.spirula.rgw.keyring.KeyPurpose;
 import io.spirula.rgw.operation.DefaultOwnership;
@@ -544,6 +548,96 @@ class RevocationMatrixTest {
             assertThat(upload.getAsBoolean()).isFalse();
             g.ok("alice", "PUT", "/open?policy", deny);
             assertThat(upload.getAsBoolean()).isEqualTo(exempts);
+        }
+    }
+
+    @Test
+    void theSuspensionOfAnAccountStopsItsMembersInTheRolesOfOthers() {
+        try (RevocationFixture g = new RevocationFixture()) {
+            BooleanSupplier session = g.uploads(g.assume(g.key(g.ann), "first"));
+            assertThat(session.getAsBoolean()).isTrue();
+            Revocation.ACCOUNT_SUSPENDED.action.accept(g);
+            assertThat(session.getAsBoolean()).isFalse();
+        }
+    }
+
+    @Test
+    void aRestoreBringsGrantsBackButNoSessions() {
+        try (RevocationFixture g = new RevocationFixture()) {
+            List<BooleanSupplier> sessions =
+                    List.of(Access.SESSION.create.apply(g), g.uploads(g.assume(g.key("carol"), "first")));
+            List<BooleanSupplier> grants = Stream.of(
+                            Access.OWNED_OBJECT, Access.POLICY_FOR_USER, Access.POLICY_FOR_ROLE)
+                    .map(row -> row.create.apply(g))
+                    .toList();
+            GatewayMetadataBackup backup = GatewayMetadataBackup.take(g.s3.store.table(GatewayStorageLayer.ROOT))
+                    .join();
+            Revocation.USER_DELETED.action.accept(g);
+            g.call("alice", "DeleteRole&RoleName=first");
+            backup.restore(g.s3.gateway).join();
+            assertThat(grants).allMatch(BooleanSupplier::getAsBoolean);
+            assertThat(sessions).noneMatch(BooleanSupplier::getAsBoolean);
+        }
+    }
+
+    @Test
+    void aRecreatedUserDoesNotOwnTheObjectsInABucketThatItsNamesakeHandedOver() {
+        try (RevocationFixture g = new RevocationFixture()) {
+            Consumer<String> link = owner -> new BucketAdmin(g.s3.gateway)
+                    .link(new AdminParameters(Map.of("bucket", "left", "uid", owner)))
+                    .join();
+            g.ok("bob", "PUT", "/left", "");
+            g.ok("bob", "PUT", "/left/o", "");
+            link.accept("carol");
+            link.accept("alice");
+            g.ok("bob", "GET", "/left/o", "");
+            Revocation.USER_RECREATED.action.accept(g);
+            assertThat(g.bobSends("GET", "/left/o").getAsBoolean()).isFalse();
+
+            g.ok("alice", "PUT", "/left?acl", "", "x-amz-grant-write", "id=bob");
+            g.ok("bob", "PUT", "/left/new", "");
+            g.ok("bob", "GET", "/left/new", "");
+            link.accept("bob");
+            g.ok("bob", "GET", "/left/o", "");
+        }
+    }
+
+    @Test
+    void anEditOfAPolicyDoesNotOpenTheGrantOfADeletedUser() {
+        try (RevocationFixture g = new RevocationFixture()) {
+            List<BooleanSupplier> grants = Stream.of(Access.POLICY_FOR_USER, Access.TRUST_POLICY, Access.TOPIC_POLICY)
+                    .map(row -> row.create.apply(g))
+                    .toList();
+            Runnable edit = () -> {
+                g.bucketWithPolicy("alice", "user", "AWS", BOB);
+                g.iam.run(
+                        "alice",
+                        "UpdateAssumeRolePolicy",
+                        "RoleName",
+                        "third",
+                        "PolicyDocument",
+                        IamFixture.trust(BOB));
+                g.shareTopic("alice", "shared", BOB);
+            };
+            Revocation.USER_DELETED.action.accept(g);
+            edit.run();
+            g.createBob();
+            assertThat(grants).noneMatch(BooleanSupplier::getAsBoolean);
+            edit.run();
+            assertThat(grants).allMatch(BooleanSupplier::getAsBoolean);
+        }
+    }
+
+    @Test
+    void theEventsForASuspendedUserWaitUntilItIsEnabled() {
+        try (RevocationFixture g = new RevocationFixture()) {
+            BooleanSupplier notifies = Access.NOTIFICATION.create.apply(g);
+            Revocation.USER_SUSPENDED.action.accept(g);
+            assertThat(notifies.getAsBoolean()).isFalse();
+            Revocation.USER_ENABLED_AGAIN.action.accept(g);
+            g.s3.now = g.s3.now.plusSeconds(3600);
+            g.events.retry().join();
+            assertThat(g.notified).containsExactly("events");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.spirula.tools.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.host.setup.ClusterCommandClient;
 import io.spirula.host.setup.InitialOption;
+import io.spirula.rgw.operation.DefaultOwnership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -44,6 +45,12 @@ record OlderDefaults(ClusterCommandClient cluster) {
                                 + " all pools of S3 have the application rgw, run \"ceph auth caps " + name
                                 + " mon 'profile rgw' osd 'profile rgw' mgr 'profile rgw'\", and restart the gateway");
             }
+        }
+        if (cluster.run("service status")
+                .path("rgw")
+                .findValuesAsText(DefaultOwnership.STATUS_KEY)
+                .contains("false")) {
+            warnings.add(DefaultOwnership.ADVICE);
         }
         return warnings;
     }

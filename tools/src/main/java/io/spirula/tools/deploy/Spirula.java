@@ -244,7 +244,6 @@ public final class Spirula {
                 .inventory()
                 .forEach((name, address) -> hosts.put(name, deployment.hosts().apply(address)));
         int code = Math.max(overview.doctor(hosts), overview.ports());
-        overview.objectOwnership(local);
         overview.centralOptions();
         new GatewayUpgrade(deployment).remind();
         return Math.max(code, printProtection(deployment));

@@ -2,8 +2,6 @@ package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.config.OptionSupportCheck;
-import io.spirula.rgw.operation.DefaultOwnership;
-import io.spirula.rgw.store.rados.GatewayPools;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
@@ -95,19 +93,6 @@ record StatusAndDoctorCommands(Deployment deployment, PrintStream out) {
                         "warning: ceph config, section " + entry.path("section").asText() + ": "
                                 + (refusal == null ? OptionSupportCheck.remark(name) : refusal));
             }
-        }
-    }
-
-    /** Warns if S3 uploaders own their objects, and the operator has not chosen that. */
-    void objectOwnership(Host local) {
-        if (!Deployment.texts(deployment.cluster().run("osd pool ls")).contains(GatewayPools.META)) {
-            return; // The command would create the pools.
-        }
-        Host.ScriptResult result = local.run(HostScript.GATEWAY_OWNERSHIP.with());
-        if (!result.isOk()) {
-            out.println("warning: 'radosgw-admin ownership get' fails: " + result.error());
-        } else if (result.out().contains("\"chosen\": false")) {
-            out.println("warning: " + DefaultOwnership.ADVICE);
         }
     }
 

@@ -3,7 +3,6 @@ package io.spirula.tools.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,19 +49,6 @@ class HostDiagnosisTest {
             assertThat(finding.text()).contains(text);
             assertThat(finding.isDangerous()).isEqualTo(isDangerous);
         });
-    }
-
-    @Test
-    void theOwnerOfUploadsIsMentionedUntilItIsChosen() {
-        FakeDeployment fake = new FakeDeployment();
-        fake.answers.put("osd pool ls", "[\"default.rgw.meta\"]");
-        for (boolean chosen : List.of(true, false)) {
-            fake.output = "{\"chosen\": " + chosen + "}";
-            new StatusAndDoctorCommands(fake.deployment, fake.deployment.out())
-                    .objectOwnership(fake.deployment.hosts().apply("192.0.2.1"));
-            assertThat(fake.printed.toString(StandardCharsets.UTF_8).contains("ownership set"))
-                    .isNotEqualTo(chosen);
-        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.host.setup.ClusterCommandClient;
+import io.spirula.rgw.operation.DefaultOwnership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,5 +68,16 @@ class OlderDefaultsTest {
                 .singleElement()
                 .asString()
                 .contains("ceph-radosgw@rgw.a");
+    }
+
+    @Test
+    void theOwnerOfUploadsIsMentionedUntilItIsChosen() {
+        FakeDeployment fake = new FakeDeployment();
+        for (String chosen : List.of("", "true", "false")) {
+            fake.answers.put(
+                    "service status", "{\"rgw\": {\"7\": {\"status\": {\"ownership_chosen\": \"" + chosen + "\"}}}}");
+            assertThat(new OlderDefaults(fake.deployment.cluster()).warnings().contains(DefaultOwnership.ADVICE))
+                    .isEqualTo(chosen.equals("false"));
+        }
     }
 }

@@ -89,7 +89,10 @@ final class RoleActions {
                     PolicyDocument trust = trustPolicy(request, "PolicyDocument");
                     return bind(request, trust)
                             .thenCompose(bindings -> request.roles()
-                                    .update(role.id(), now -> now.withTrustPolicy(trust.text(), bindings)));
+                                    .update(
+                                            role.id(),
+                                            now -> now.withTrustPolicy(
+                                                    trust.text(), bindings.keeping(now.trustBindings(), trust))));
                 })
                 .thenApply(x -> request.done());
     }

@@ -2,6 +2,7 @@ package io.spirula.rgw.s3.access;
 
 import io.spirula.common.http.message.Response;
 import io.spirula.rgw.gateway.ObjectVersion;
+import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.BucketAccessSettings;
@@ -33,7 +34,9 @@ public final class AclOperations {
 
     private static AccessControlList ofObject(RequestContext call) {
         ObjectVersion version = call.object();
-        return call.access().settings(call.bucket()).owned(AccessControlList.ofStored(version.acl(), version.owner()));
+        return call.access()
+                .settings(call.bucket())
+                .owned(Authorizer.objectAcl(call.bucket(), version.acl(), version.owner()));
     }
 
     public static CompletableFuture<Response> putOfObject(RequestContext call) {

@@ -34,7 +34,10 @@ public final class BucketPolicy {
                         call.access().settings(bucket).block().requireAllowed(policy);
                         return bucket.withDocument(Authorizer.POLICY, policy.text())
                                 .withDocument(Authorizer.POLICY_BINDS_OWNER, bindsOwner ? "true" : null)
-                                .withDocument(Authorizer.POLICY_BINDINGS, bindings.toStored());
+                                .withDocument(
+                                        Authorizer.POLICY_BINDINGS,
+                                        bindings.keeping(bucket.document(Authorizer.POLICY_BINDINGS), policy)
+                                                .toStored());
                     }));
         });
     }

@@ -64,7 +64,9 @@ public final class RequestedAcl {
                         bound(call, acl.withBindings(ofOwner), call.bucket().owner()));
     }
 
-    /** Binds the users of an ACL that are not bound yet, except the bucket's owner, who is deleted only with it. */
+    /**
+     * Binds the users of an ACL that are not bound yet, except the bucket's owner, whom a change of the owner binds.
+     */
     private static CompletableFuture<AccessControlList> bound(
             RequestContext call, AccessControlList acl, String bucketOwner) {
         if (acl.owner().equals(bucketOwner) && !acl.isShared()) {

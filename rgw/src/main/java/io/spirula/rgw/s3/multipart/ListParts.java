@@ -5,6 +5,7 @@ import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.QueryParameters;
+import io.spirula.rgw.operation.Authorizer;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.OwnerDisplayNames;
 import io.spirula.rgw.operation.RequestContext;
@@ -77,7 +78,7 @@ public final class ListParts implements S3Operation {
                 ? new AccessControlList(
                         bucket.owner(),
                         AccessControlList.ofPrivate(upload.initiator()).grants())
-                : AccessControlList.ofStored(upload.acl(), upload.owner());
+                : Authorizer.objectAcl(call.bucket(), upload.acl(), upload.owner());
     }
 
     /** Writes the elements that describe an upload in lists. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the operations of SNS that manage topics. A form names the operation in its parameter Action. */
@@ -84,22 +85,23 @@ public final class TopicOperations {
                     String owner = present == null ? call.userId() : present.owner();
                     return present != null && attributes.isEmpty()
                             ? present
-                            : new Topic(arn.region(), arn.account(), name, owner, bound);
+                            : new Topic(arn.region(), arn.account(), name, owner, bound.apply(present));
                 }))
                 .thenApply(x -> respond("CreateTopic", call, xml -> xml.text("TopicArn", arn.toString())));
     }
 
-    /** Returns attributes together with the bindings of the policy among them. */
-    private static CompletableFuture<Map<String, String>> bind(RequestContext call, Map<String, String> attributes) {
-        String policy = attributes.getOrDefault(Topic.POLICY, "");
-        if (policy.isEmpty()) {
-            return CompletableFuture.completedFuture(attributes);
+    /** Returns a function that adds the bindings of the policy among new attributes, given the present topic. */
+    private static CompletableFuture<Function<@Nullable Topic, Map<String, String>>> bind(
+            RequestContext call, Map<String, String> attributes) {
+        String text = attributes.getOrDefault(Topic.POLICY, "");
+        if (text.isEmpty()) {
+            return CompletableFuture.completedFuture(present -> attributes);
         }
-        PolicyDocument parsed =
-                call.requireSupported(PolicyDocument.ofTopic(policy), S3Error.MALFORMED_POLICY_DOCUMENT);
-        return call.bind(parsed.principalNames()).thenApply(bindings -> {
+        PolicyDocument policy = call.requireSupported(PolicyDocument.ofTopic(text), S3Error.MALFORMED_POLICY_DOCUMENT);
+        return call.bind(policy.principalNames()).thenApply(bindings -> present -> {
+            String replaced = present == null ? null : present.attribute(Topic.POLICY_BINDINGS);
             Map<String, String> bound = new TreeMap<>(attributes);
-            bound.put(Topic.POLICY_BINDINGS, bindings.text());
+            bound.put(Topic.POLICY_BINDINGS, bindings.keeping(replaced, policy).text());
             return bound;
         });
     }
@@ -214,7 +216,7 @@ public final class TopicOperations {
                     Topic present = S3Error.NOT_FOUND.throwIfNull(found);
                     call.require(new Right.OnTopic(Action.SET_TOPIC_ATTRIBUTES, present));
                     Map<String, String> attributes = new TreeMap<>(present.attributes());
-                    attributes.putAll(bound);
+                    attributes.putAll(bound.apply(present));
                     checkPassword(call, attributes);
                     checkKafkaName(present.name(), attributes);
                     return new Topic(present.region(), present.tenant(), present.name(), present.owner(), attributes);
