@@ -21,6 +21,9 @@ final class ConditionKeys {
             (?!aws:|iam:|s3:|sns:|sts:)[^:]+:.+
             """);
 
+    /** The keys that release 0.1 never sets, so that a Deny with them would not apply there. */
+    private static final Pattern NEW = anyOf("aws:TokenIssueTime kms:EncryptionContext.*");
+
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w[^,}]*)");
 
     private ConditionKeys() {}
@@ -31,10 +34,8 @@ final class ConditionKeys {
 
     /** Returns the keys in a policy's conditions and variables that never have a value. */
     static Stream<String> unknown(String text, List<Statement> statements) {
-        Stream<String> variables =
-                VARIABLE.matcher(text).results().map(match -> match.group(1).strip());
         return Stream.concat(
-                variables.filter(key -> !isKnown(key, true)),
+                variables(text).filter(key -> !isKnown(key, true)),
                 statements.stream().flatMap(ConditionKeys::unknown));
     }
 
@@ -48,5 +49,17 @@ final class ConditionKeys {
     private static boolean isKnown(String key, boolean ofSessions) {
         return OF_REQUESTS.matcher(key).matches()
                 || ofSessions && OF_ASSUME_ROLE.matcher(key).matches();
+    }
+
+    /** Returns whether a policy's conditions or variables have a key that release 0.1 lacks. */
+    static boolean hasNew(String text, List<Statement> statements) {
+        Stream<String> keys = statements.stream()
+                .flatMap(statement -> statement.conditions().stream())
+                .map(Condition::key);
+        return Stream.concat(variables(text), keys).anyMatch(NEW.asMatchPredicate());
+    }
+
+    private static Stream<String> variables(String text) {
+        return VARIABLE.matcher(text).results().map(match -> match.group(1).strip());
     }
 }

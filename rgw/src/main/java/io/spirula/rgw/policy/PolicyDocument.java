@@ -104,9 +104,9 @@ public final class PolicyDocument {
                         namesKms);
     }
 
-    /** Returns whether the policy names an action of KMS, so that release 0.1 cannot parse it. */
-    public boolean namesKms() {
-        return namesKms;
+    /** Returns whether release 0.1 cannot parse the policy's actions, or would ignore one of its condition keys. */
+    public boolean needsUpgrade() {
+        return namesKms || ConditionKeys.hasNew(text, statements);
     }
 
     /** Returns the document as the client sent it. */

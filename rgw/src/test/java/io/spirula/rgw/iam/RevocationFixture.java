@@ -89,6 +89,7 @@ final class RevocationFixture implements AutoCloseable {
 
     RevocationFixture() {
         List.of("users", "roles", "user-policy", "oidc-provider").forEach(type -> iam.allow("alice", type));
+        s3.gateway.keyRing().exists().join(); // A daemon creates the ring at its start.
         s3.user("carol");
         admin("DELETE", "uid=bob");
         createBob();
