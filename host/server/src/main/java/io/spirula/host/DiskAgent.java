@@ -256,7 +256,8 @@ final class DiskAgent {
             disk.writeClientFiles(
                     label,
                     Keyring.of(NewCluster.ADMIN, CryptoKey.parse(cluster.admin().key(NewCluster.ADMIN))),
-                    wrapping);
+                    wrapping,
+                    daemons.optionsOfTools());
             monHostOfClients = label.membership().monHost();
             id = label.osd();
         }

@@ -58,6 +58,10 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
                 .with(own);
     }
 
+    Map<String, String> optionsOfTools() {
+        return options.secrets().optionsOfTools();
+    }
+
     SealedText secrets() {
         return options.secrets().text();
     }

@@ -13,6 +13,7 @@ import io.spirula.host.setup.NewCluster;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The wrapping key of a server, which protects the keys on its disks. All its daemons get the same one. */
@@ -50,6 +51,19 @@ public final class HostSecrets {
     /** Returns the options that give the key to a daemon. */
     Map<String, String> options() {
         return options;
+    }
+
+    /** Returns the options with which the administrator's tools find the key. They are no secrets. */
+    Map<String, String> optionsOfTools() {
+        Map<String, String> found = new TreeMap<>();
+        if (!text.wrapping().isNone()) {
+            found.putAll(conf.section("global"));
+            found.keySet().removeIf(name -> !name.startsWith("rgw_crypt_vault_"));
+            found.put(
+                    "wrapping_key",
+                    WrappingKey.firstEntry(Config.of(NewCluster.MONITORS, conf).with(options), System.getenv()));
+        }
+        return found;
     }
 
     SealedText text() {

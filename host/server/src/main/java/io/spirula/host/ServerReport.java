@@ -73,8 +73,11 @@ final class ServerReport {
                 .ifPresent(conf -> lines.add("RADOS, RBD   export CEPH_CONF=" + conf));
         WrappingKey wrapping = options.secrets().text().wrapping();
         if (!wrapping.isNone()) {
-            lines.add("encrypted    the keys on these disks, under " + wrapping
-                    + "; not RBD, CephFS or plain S3 objects");
+            lines.add("encrypted    the keys on these disks, under "
+                    + wrapping.names().getFirst() + "; 'spirula doctor DISK' tells what else");
+        }
+        if (wrapping.names().size() > 1) {
+            lines.add("             when all servers have this key first, take a backup, and drop the other keys");
         }
         String caveat = isRecovering(cluster.admin()) ? " (once the running recovery has ended)" : "";
         tolerance(state).forEach(line -> lines.add(line.contains(" any ") ? line + caveat : line));

@@ -42,7 +42,9 @@ import io.spirula.librados.ClientBootstrap;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
+import io.spirula.rgw.crypt.EncryptAllRecord;
 import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.gateway.GatewayStorageLayer;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.s3.TrustedProxyHeaders;
@@ -378,7 +380,9 @@ public final class RgwMain {
         NettyReactor reactor = all.getFirst().reactor();
         GatewayStore store = all.getFirst().store();
         boolean standalone = rados == null;
-        Config effective = GatewaySettings.withDefaultsOf(store, config);
+        await(store.createTable(GatewayStorageLayer.ROOT));
+        Config effective = await(new EncryptAllRecord(store.table(GatewayStorageLayer.ROOT))
+                .asDefaultOf(GatewaySettings.withDefaultsOf(store, config)));
         try (OpsLogWriter opsLog = openOpsLog();
                 GatewayServer gateway = await(GatewayServer.open(
                         all, GatewaySettings.of(effective, standalone, opsLog), reactor.clock(), program.heapBytes()));

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 
 /**
  * The file in a standalone gateway's directory that names the wrapping key. It tells which key a backup needs, and
@@ -26,9 +25,9 @@ record WrappingKeyLabel(Path directory) {
      */
     void require(WrappingKey given) {
         String name = read();
-        if (!name.isEmpty() && !List.of(given.toString().split(", ")).contains(name)) {
+        if (!name.isEmpty() && !given.names().contains(name)) {
             throw new ConfigException(file() + " says that this store needs " + LogRateLimiter.printable(name)
-                    + ", but the option wrapping_key gives " + given);
+                    + ", but the option wrapping_key (--wrapping-key, " + WrappingKey.VARIABLE + ") gives " + given);
         }
     }
 

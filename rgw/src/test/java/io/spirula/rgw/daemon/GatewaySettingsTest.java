@@ -10,6 +10,8 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.stream.ByteSource;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.IpNetwork;
+import io.spirula.rgw.crypt.EncryptAllRecord;
+import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.file.FileStore;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +107,19 @@ class GatewaySettingsTest {
                 .containsExactly(IpNetwork.parse("10.0.0.0/8"));
         Files.delete(directory.resolve("safer-defaults")); // A store of release 0.1 lacks this file.
         assertThat(proxies(directory, "")).isEmpty();
+    }
+
+    @Test
+    void aStoreGoesOnEncryptingAllObjectsUntilTheOptionSaysNone() {
+        MemoryStore store = new MemoryStore();
+        store.createTable("root").join();
+        var recorded = new EncryptAllRecord(store.table("root"));
+        recorded.write("AES256").join();
+
+        assertThat(Stream.of("", "rgw_crypt_encrypt_all = none")
+                        .map(line -> recorded.asDefaultOf(config(line)).join()))
+                .extracting(options -> EncryptionSettings.of(options).encryptAll())
+                .containsExactly("AES256", null);
     }
 
     private static List<IpNetwork> proxies(Path directory, String line) {

@@ -50,7 +50,8 @@ public final class SealingKey {
         }
         byte[] key = new byte[AesKeyWrap.KEY_BYTES];
         random.nextBytes(key);
-        return new SealingKey(new SecretKeySpec(key, "AES"), await(wrapping.wrap(Bytes.wrap(key)), "cannot encrypt"));
+        return new SealingKey(
+                new SecretKeySpec(key, "AES"), await(wrapping.wrap(Bytes.wrap(key)), "cannot use the wrapping key"));
     }
 
     /**

@@ -105,7 +105,8 @@ public final class VaultTransit implements Kms {
     private static String option(Config config, Setting<String> option, String pattern, String expected) {
         String value = config.get(option);
         if (!value.matches(pattern)) {
-            throw new ConfigException("to use Vault, set " + option + " to " + expected);
+            throw new ConfigException(
+                    "to use Vault, set " + option + " to " + expected + "; monitors and servers need it in [global]");
         }
         return value;
     }

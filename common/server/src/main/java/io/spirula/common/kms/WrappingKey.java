@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -82,10 +81,7 @@ public final class WrappingKey {
 
     /** Reads the keys like {@link #of(Config)}, with the given variables of the environment. */
     public static WrappingKey of(Config config, Map<String, String> environment) {
-        String list = environment.getOrDefault(VARIABLE, "");
-        if (list.isBlank() || config.sources(WRAPPING_KEY.option()).containsKey(Config.Source.CMDLINE)) {
-            list = config.get(WRAPPING_KEY);
-        }
+        String list = entries(config, environment);
         return list.isBlank()
                 ? NONE
                 : new WrappingKey(Stream.of(list.split(",", -1))
@@ -97,6 +93,23 @@ public final class WrappingKey {
     public static WrappingKey ofMonitorTool(Config config, Map<String, String> environment) {
         WrappingKey own = of(config, environment);
         return own == NONE ? of(config.as(new EntityName(EntityType.MON, "")), environment) : own;
+    }
+
+    private static String entries(Config config, Map<String, String> environment) {
+        String list = environment.getOrDefault(VARIABLE, "");
+        return list.isBlank() || config.sources(WRAPPING_KEY.option()).containsKey(Config.Source.CMDLINE)
+                ? config.get(WRAPPING_KEY)
+                : list;
+    }
+
+    /** Returns the first entry of a valid option, in a form that another process of this host can use. */
+    public static String firstEntry(Config config, Map<String, String> environment) {
+        String entry = entries(config, environment).split(",", -1)[0].strip();
+        String name = entry.substring(entry.indexOf(':') + 1);
+        if (entry.startsWith("credential:")) {
+            return "file:" + Path.of(environment.getOrDefault("CREDENTIALS_DIRECTORY", ""), name);
+        }
+        return entry.startsWith("file:") ? "file:" + Path.of(name).toAbsolutePath() : entry;
     }
 
     /** Returns the equivalent of a list of key files, each of 32 bytes. An empty key stands for {@code none}. */
@@ -188,7 +201,7 @@ public final class WrappingKey {
             }
         }
         return failedFuture(new WrappingKeyException("the stored keys are wrapped by " + describe(parts.group())
-                + ", but the option wrapping_key gives " + this));
+                + ", but the option wrapping_key (--wrapping-key, " + VARIABLE + ") gives " + this));
     }
 
     private static <T> CompletableFuture<T> explained(CompletableFuture<T> call) {
@@ -224,9 +237,14 @@ public final class WrappingKey {
         };
     }
 
+    /** Names each entry as {@link #describe} does. */
+    public List<String> names() {
+        return sources.stream().map(source -> describe(source.label())).toList();
+    }
+
     /** Names the entries as {@link #describe} does. */
     @Override
     public String toString() {
-        return sources.stream().map(source -> describe(source.label())).collect(Collectors.joining(", "));
+        return String.join(", ", names());
     }
 }

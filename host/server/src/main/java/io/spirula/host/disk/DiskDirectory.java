@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -189,7 +190,8 @@ public final class DiskDirectory {
      * Writes the files with which Ceph's and Spirula's programs reach the cluster as its administrator. With a wrapping
      * key, the keyring is in memory and not on the disk.
      */
-    public void writeClientFiles(DiskLabel label, Keyring admin, WrappingKey wrapping) throws IOException {
+    public void writeClientFiles(DiskLabel label, Keyring admin, WrappingKey wrapping, Map<String, String> options)
+            throws IOException {
         Membership membership = label.membership();
         Path keyring = path.resolve(KEYRING);
         if (wrapping.isNone()) {
@@ -197,6 +199,9 @@ public final class DiskDirectory {
         } else {
             keyring = writeInMemory("spirula-" + label.uuid() + "-", admin);
         }
+        StringBuilder more = new StringBuilder();
+        options.forEach(
+                (name, value) -> more.append("\n").append(name).append(" = ").append(escaped(value)));
         write(conf(), """
                 # spirula server replaces this file when the monitors change.
                 [global]
@@ -206,7 +211,11 @@ public final class DiskDirectory {
                 [client.admin]
                 keyring = %s,/etc/ceph/%s
                 """.formatted(
-                membership.fsid(), membership.monHost(), keyring.toString().replaceAll("[\\\\#;]", "\\\\$0"), KEYRING));
+                        membership.fsid(), membership.monHost() + more, escaped(keyring.toString()), KEYRING));
+    }
+
+    private static String escaped(String value) {
+        return value.replaceAll("[\\\\#;]", "\\\\$0");
     }
 
     /** Replaces this user's files with a prefix by one whose name no other user can take in advance. */

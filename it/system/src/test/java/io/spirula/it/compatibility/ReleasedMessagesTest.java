@@ -19,8 +19,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that this build and each release understand each other's messages. */
 class ReleasedMessagesTest {
-    /** The formats that were added after the last release. No daemon may send them to a daemon of that release. */
-    private static final Set<String> UNRELEASED = Set.of();
+    /**
+     * The formats that were added after the last release. No daemon may send them to a daemon of that release, except
+     * the calls between zones, which it refuses by their names.
+     */
+    private static final Set<String> UNRELEASED =
+            Set.of("zone keys request", "zone keys response", "zone key-uses request", "zone key-uses response");
 
     private final Map<String, WireFormat> formats;
 

@@ -65,7 +65,6 @@ class S3EncryptionGuideTest {
             rgw_crypt_vault_ssl_clientkey = /tmp/tls.key
             rgw_crypt_s3_kms_cache_ttl = 0
             END
-            vault write -f transit/keys/s3-ring
             """;
     private static final String CONNECT_ZONES = """
             keys='--access-key=SYNC --secret=SYNCSECRET'
@@ -197,10 +196,12 @@ class S3EncryptionGuideTest {
         run("""
                 mkdir disk
                 start server spirula server -c s3.conf --rgw-crypt-encrypt-all aws:kms --memory 768M /tmp/disk \\
-                  --public-addr 127.0.0.1 --rgw-frontends endpoint=$east --console-port $((P + 6)) --mon-port $((P + 7))
+                  --public-addr 127.0.0.1 --rgw-frontends endpoint=$east --console-port $((P + 6)) \\
+                  --mon-port $((P + 7)) --wrapping-key vault:s3-ring
                 """);
         storeMarkers();
         assertNoMarkerIn("disk");
+        run("radosgw-admin -c disk/ceph.conf keyring status | grep 'Vault key s3-ring'");
     }
 
     @Test
