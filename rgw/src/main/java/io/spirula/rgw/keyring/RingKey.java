@@ -28,7 +28,7 @@ public record RingKey(
 
     /** The oldest key sorts first. Two zones can give different keys the same version. */
     static final Comparator<RingKey> ORDER = Comparator.comparing(RingKey::purpose)
-            .thenComparing(RingKey::version)
+            .thenComparingInt(RingKey::version)
             .thenComparing(RingKey::id);
 
     /** The states of a key, which never go back. A key decrypts in all of them. The names are stored. */
@@ -82,7 +82,7 @@ public record RingKey(
     RingKey merge(RingKey other) {
         RingKey later = Collections.max(
                 List.of(this, other),
-                Comparator.comparing(RingKey::version)
+                Comparator.comparingInt(RingKey::version)
                         .thenComparing(RingKey::state)
                         .thenComparing(RingKey::since));
         return isExposed || other.isExposed ? later.exposed() : later;
