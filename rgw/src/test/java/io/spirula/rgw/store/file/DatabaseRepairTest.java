@@ -560,7 +560,11 @@ class DatabaseRepairTest {
         }
         List<String> kept = new ArrayList<>(fileNames("blobs"));
         assertThat(kept.remove(lost)).isTrue();
-        spoil(newest(".sst"), text(newest(".sst")).indexOf("BLOB"));
+        for (Path file : all(".sst")) { // A compaction may have written a newer file than the flush.
+            if (text(file).contains("BLOB")) {
+                spoil(file, text(file).indexOf("BLOB"));
+            }
+        }
         Gateway.open(directory).close();
         assertThat(fileNames("blobs")).hasSize(5).hasSameElementsAs(kept);
         assertThat(fileNames("blobs.lost")).containsExactly(lost);
