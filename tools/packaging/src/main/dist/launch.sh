@@ -124,7 +124,8 @@ for jar in $jars; do
   case $kind/$cache/$jar in
     short/*/logback-* | client/*/logback-*) continue ;;
     daemon/ceph-mon/* | daemon/radosgw* | daemon/spirula-server/*) ;;
-    */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large, and only these daemons need them.
+    */radosgw-admin/bc* | */ceph-*store-tool/bc* | */spirula*/bc*) ;; # They may read a client certificate for Vault.
+    */bc*-jdk18on-*) continue ;; # Bouncy Castle's jars are large, and only the programs above need them.
     */bootstrap-* | */marked-* | */preact-* | */uplot-*) continue ;; # Only these daemons serve the console.
     */nimbus-jose-jwt-*) continue ;; # Only these daemons verify the tokens of identity providers.
   esac

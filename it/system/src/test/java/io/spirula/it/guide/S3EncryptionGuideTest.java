@@ -202,6 +202,7 @@ class S3EncryptionGuideTest {
         storeMarkers();
         assertNoMarkerIn("disk");
         run("radosgw-admin -c disk/ceph.conf keyring status | grep 'Vault key s3-ring'");
+        run("ceph-monstore-tool backup backup -c disk/ceph.conf");
     }
 
     @Test

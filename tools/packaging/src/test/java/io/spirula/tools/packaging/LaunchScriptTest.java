@@ -132,14 +132,17 @@ class LaunchScriptTest {
     }
 
     @Test
-    void onlyDaemonsThatServeTlsHaveBouncyCastle() throws Exception {
+    void onlyProgramsThatReadCertificatesHaveBouncyCastle() throws Exception {
         Files.writeString(home.resolve("lib/classpath"), "one.jar:bcprov-jdk18on-1.jar\n");
         String without = home.resolve("lib/one.jar").toString();
         String with = without + ":" + home.resolve("lib/bcprov-jdk18on-1.jar");
         assertThat(launch("ceph-mon", "daemon", false)).contains(with);
         assertThat(launch("radosgw", "daemon", false)).contains(with);
         assertThat(launch("ceph-osd", "daemon", false)).contains(without);
-        assertThat(launch("radosgw-admin", "short", false)).contains(without);
+        assertThat(launch("ceph", "short", false)).contains(without);
+        for (String tool : List.of("radosgw-admin", "spirula", "ceph-monstore-tool", "ceph-objectstore-tool")) {
+            assertThat(launch(tool, "short", false)).contains(with);
+        }
     }
 
     @Test
