@@ -143,7 +143,7 @@ class KeyRotationTest {
             return realm.await(zone.gateway().keyRing().store().reload());
         }
 
-        /** Lets the time pass for which retired keys stay. */
+        /** Advances the clocks beyond the time for which retired keys stay. */
         void passHold() {
             realm.zones.forEach(zone ->
                     zone.clockAhead = zone.clockAhead.plus(KeyRotation.HOLD).plusMinutes(1));
