@@ -1,6 +1,7 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.host.plan.KnownDisk;
 import io.spirula.host.setup.ClusterCommandClient;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -8,9 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +25,57 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hosts returns the host at an address
  * @param pause waits for one second
+ * @param isDryRun whether changes and waits are only printed; see {@link #dryRun}
  */
-record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
+record Deployment(
+        ClusterCommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause, boolean isDryRun) {
     private static final String KEY = "spirula/host/";
     private static final String UNFINISHED = "spirula/upgrading/";
     private static final String DOWNGRADE_LIMIT = "spirula/downgrade-limit";
     private static final long REPORT_SECONDS = 15;
 
-    /** Returns the addresses of all hosts by name. */
+    Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
+        this(cluster, hosts, out, pause, false);
+    }
+
+    /** Returns a view that can change neither the cluster nor a host, and prints the steps that it leaves out. */
+    Deployment dryRun() {
+        return new Deployment(DryRun.of(cluster, out), hosts.andThen(DryRun::of), out, pause, true);
+    }
+
+    /** Runs a command's steps, and ends with the {@link ClusterComparison}. */
+    void perform(Consumer<Deployment> steps) {
+        steps.accept(this);
+        if (isDryRun) {
+            out.println("This was a dry run, and nothing was changed. At present:");
+        }
+        ClusterComparison.print(this);
+    }
+
+    /** Returns the disks of the hosts that run {@code spirula server}, including missing ones. */
+    List<KnownDisk> serverDisks() {
+        Map<String, String> records = values(KnownDisk.KEYS);
+        return osdEntries()
+                .flatMap(osd -> KnownDisk.parse(
+                        osd.path("osd").asInt(),
+                        records.getOrDefault(osd.path("osd").asText(), ""))
+                        .filter(disk ->
+                                disk.uuid().toString().equals(osd.path("uuid").asText())
+                                        || texts(osd.path("state")).contains("destroyed"))
+                        .stream())
+                .toList();
+    }
+
+    /** Returns the names of the hosts that run {@code spirula server}. They have neither ssh nor a unit per daemon. */
+    Set<String> servers() {
+        return serverDisks().stream().map(KnownDisk::host).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    boolean isServer(String name) {
+        return servers().contains(name);
+    }
+
+    /** Returns the addresses of all hosts with separate daemons, by name. */
     TreeMap<String, String> inventory() {
         return values(KEY);
     }
@@ -77,11 +125,20 @@ record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, Pr
     /** Returns a host of the inventory. */
     Host host(String name) {
         String address = inventory().get(name);
+        if (address == null && isServer(name)) {
+            throw new DeployException(name + " runs 'spirula server', and this command is for hosts with separate"
+                    + " daemons: see docs/operate/server.md");
+        }
         if (address == null) {
             throw new DeployException("the cluster has no host " + name + "; it has "
                     + String.join(", ", inventory().keySet()) + ". 'spirula add-host ADDRESS' adds one.");
         }
         return hosts.apply(address);
+    }
+
+    /** Prints the progress line of a step that changes something. The title is an imperative, such as "stop osd.3". */
+    void step(String name, String title) {
+        out.println(name + (isDryRun ? ": would " : ": ") + title);
     }
 
     /**
@@ -92,7 +149,11 @@ record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, Pr
      * @throws DeployException if the script fails or the host is unreachable
      */
     String run(Host host, String name, String title, String script) {
-        out.println(name + ": " + title);
+        if (HostScript.isReadOnly(script)) {
+            out.println(name + ": " + title);
+        } else {
+            step(name, title);
+        }
         Host.ScriptResult result = host.run(script);
         if (result.isUnreachable()) {
             throw new DeployException(
@@ -107,6 +168,9 @@ record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, Pr
 
     /** Writes the monitors' current addresses to the ceph.conf of all hosts that answer. */
     void refreshConfigurations() {
+        if (isDryRun) {
+            step("all hosts", "write the monitors' addresses to /etc/ceph/ceph.conf");
+        }
         String conf = minimalConf();
         inventory().forEach((name, address) -> {
             Host.ScriptResult result = hosts.apply(address).run(HostScript.WRITE_CONF.with(conf));
@@ -122,12 +186,29 @@ record Deployment(ClusterCommandClient cluster, Function<String, Host> hosts, Pr
     }
 
     /**
-     * Polls {@code problem} once a second until it returns null.
+     * Polls {@code problem} once a second until it returns null, and prints it as progress when it changes. A dry run
+     * does not wait.
      *
      * @param what the awaited state, for the message
      * @throws DeployException with the last problem, after {@code timeout}
      */
     void await(String what, Duration timeout, Supplier<@Nullable String> problem) {
+        if (isDryRun) {
+            out.println("would wait until " + what);
+        } else {
+            poll(what, timeout, problem);
+        }
+    }
+
+    /** Retries a check that must pass before anything is changed. Unlike {@link #retry}, it runs in a dry run, too. */
+    void require(String what, Duration timeout, Runnable check) {
+        poll(what, timeout, () -> {
+            check.run();
+            return null;
+        });
+    }
+
+    private void poll(String what, Duration timeout, Supplier<@Nullable String> problem) {
         String last = "";
         @Nullable String now = "";
         for (long second = 0; second <= timeout.toSeconds(); second++) {

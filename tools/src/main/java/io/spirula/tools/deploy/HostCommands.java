@@ -1,6 +1,8 @@
 package io.spirula.tools.deploy;
 
+import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.Keyring;
 import io.spirula.common.kms.EncryptionAtRest;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 record HostCommands(Deployment deployment, String wrappingKey) {
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration DRAIN = Duration.ofDays(7);
-    private static final int MONITORS = 3;
     private static final String KEY_SOURCE = "none|file:/[\\w/.@+:-]+|(credential|vault):[\\w.-]+";
 
     HostCommands {
@@ -143,7 +144,7 @@ record HostCommands(Deployment deployment, String wrappingKey) {
         deployment.run(host, name, "write /etc/ceph/ceph.conf", HostScript.WRITE_CONF.with(deployment.minimalConf()));
         deployment.register(name, address);
         List<String> monitors = deployment.monitors();
-        if (monitors.contains(name) || wantsMonitor || monitors.size() < MONITORS) {
+        if (monitors.contains(name) || wantsMonitor || monitors.size() < ClusterComparison.MONITORS) {
             addMonitor(host, name, address);
         }
     }
@@ -172,8 +173,10 @@ record HostCommands(Deployment deployment, String wrappingKey) {
     void addMds(String name) {
         Host host = deployment.host(name);
         String id = Deployment.mdsName(name);
-        deployment.cluster().getOrCreateKey(new EntityName(EntityType.MDS, id), EntityAuth.SEPARATE_MDS_CAPS);
-        deployment.run(host, name, "start mds." + id, HostScript.START_MDS.with(id, keyring("mds." + id)));
+        EntityName entity = new EntityName(EntityType.MDS, id);
+        String key = deployment.cluster().getOrCreateKey(entity, EntityAuth.SEPARATE_MDS_CAPS);
+        String keyring = Keyring.of(entity, CryptoKey.parse(key)).print().strip();
+        deployment.run(host, name, "start mds." + id, HostScript.START_MDS.with(id, keyring));
         deployment.retry(
                 "mds." + id + " runs", START, () -> deployment.cluster().run("mds metadata", Map.of("who", id)));
     }

@@ -15,18 +15,18 @@ import java.util.stream.Stream;
  */
 enum HostScript {
     CLOSE_VOLUMES,
-    COLLECT_FACTS,
+    COLLECT_FACTS(Effect.READS),
     CREATE_FIRST_MONITOR,
-    DESCRIBE_INSTALLATION,
-    DESCRIBE_PACKAGE,
+    DESCRIBE_INSTALLATION(Effect.READS),
+    DESCRIBE_PACKAGE(Effect.READS),
     GATEWAY_UPGRADE,
     INSTALL_PACKAGE,
     OPEN_VOLUME,
     PREPARE_OSD,
-    PRINT_NAME,
-    PROBE_HOST,
-    PROBE_VOLUME,
-    PROBE_WRAPPING_KEY,
+    PRINT_NAME(Effect.READS),
+    PROBE_HOST(Effect.READS),
+    PROBE_VOLUME(Effect.READS),
+    PROBE_WRAPPING_KEY(Effect.READS),
     REMOVE_ADMIN_KEYRING,
     REMOVE_DAEMON,
     START_MDS,
@@ -36,9 +36,21 @@ enum HostScript {
     WRITE_ADMIN_KEYRING,
     WRITE_CONF;
 
+    /** Tells whether a script may run during a dry run. */
+    private enum Effect {
+        READS,
+        CHANGES
+    }
+
+    private final Effect effect;
     private final String text;
 
     HostScript() {
+        this(Effect.CHANGES);
+    }
+
+    HostScript(Effect effect) {
+        this.effect = effect;
         text = ClasspathResources.text(
                         HostScript.class, name().toLowerCase(Locale.ROOT).replace('_', '-') + ".sh")
                 .replace(". ./functions.sh\n", ClasspathResources.text(HostScript.class, "functions.sh"));
@@ -50,6 +62,11 @@ enum HostScript {
      */
     String with(String... arguments) {
         return Stream.of(arguments).map(HostScript::quoted).collect(Collectors.joining(" ", "set -- ", "\n")) + text;
+    }
+
+    /** Returns whether a result of {@link #with} changes nothing on its host. */
+    static boolean isReadOnly(String script) {
+        return Stream.of(values()).anyMatch(one -> one.effect == Effect.READS && script.endsWith("\n" + one.text));
     }
 
     private static String quoted(String argument) {

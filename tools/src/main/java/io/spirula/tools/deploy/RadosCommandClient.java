@@ -32,6 +32,7 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
     /** The commands that the manager handles, and not the monitors. */
     private static final Set<String> MANAGER = Set.of(
             "osd destroy",
+            "osd df",
             "osd purge",
             "osd ok-to-stop",
             "osd ok-to-replace",
@@ -77,8 +78,9 @@ final class RadosCommandClient implements ClusterCommandClient, AutoCloseable {
     private Rados connected() {
         if (rados == null) {
             if (!Files.exists(conf)) {
-                throw new DeployException("there is no " + conf + " on this host: run 'spirula bootstrap' to create a"
-                        + " cluster, or this command on a host that has a monitor. For 'spirula server', use 'ceph'");
+                throw new DeployException(
+                        "there is no " + conf + " on this host: run 'spirula bootstrap' to create a"
+                                + " cluster, or this command on a host that has a monitor. For 'spirula server', give --conf DISK");
             }
             rados = ClientBootstrap.connect(Config.of(EntityName.client("admin"), CephConf.load(conf))
                     .with(Map.of("client_mount_timeout", "15", "rados_mon_op_timeout", "30")));

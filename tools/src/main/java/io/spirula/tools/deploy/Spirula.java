@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,14 +39,11 @@ import picocli.CommandLine.Parameters;
             "Each command can be repeated, and completes the work of an interrupted one."
         })
 public final class Spirula {
-    private static final Path CONF = Path.of("/etc/ceph/ceph.conf");
+    private final PrintStream out;
+    private final Host local = SshHost.local();
 
-    private final Deployment deployment;
-    private final Host local;
-
-    Spirula(Deployment deployment, Host local) {
-        this.deployment = deployment;
-        this.local = local;
+    private Spirula(PrintStream out) {
+        this.out = out;
     }
 
     public static void main(String[] args) {
@@ -52,18 +51,34 @@ public final class Spirula {
     }
 
     static int run(List<String> words, PrintStream out, PrintStream err) {
-        try (RadosCommandClient cluster = new RadosCommandClient(CONF)) {
-            Deployment deployment = new Deployment(cluster, SshHost::at, out, Spirula::second);
-            return PicocliProgram.run(new Spirula(deployment, SshHost.local()), words, out, err, (failure, _, _) -> {
-                if (!(failure instanceof DeployException
-                        || failure instanceof ConfigException
-                        || failure instanceof RadosException)) {
-                    throw failure;
-                }
-                err.println("spirula: " + failure.getMessage());
-                return 1;
-            });
+        return PicocliProgram.run(new Spirula(out), words, out, err, (failure, _, _) -> {
+            if (!(failure instanceof DeployException
+                    || failure instanceof ConfigException
+                    || failure instanceof RadosException)) {
+                throw failure;
+            }
+            err.println("spirula: " + failure.getMessage());
+            return 1;
+        });
+    }
+
+    /** Runs a command on the cluster of a ceph.conf, and returns its exit code. Connects at its first request. */
+    private int on(Path conf, ToIntFunction<Deployment> command) {
+        try (RadosCommandClient cluster = new RadosCommandClient(conf)) {
+            return command.applyAsInt(new Deployment(cluster, SshHost::at, out, Spirula::second));
         }
+    }
+
+    private int on(ClusterOptions options, ToIntFunction<Deployment> command) {
+        return on(options.conf(System.getenv()), command);
+    }
+
+    /** Runs the steps of a command that changes the cluster, or with {@code --dry-run} prints them. */
+    private void change(ClusterOptions.ForChange options, Consumer<Deployment> steps) {
+        on(options, deployment -> {
+            (options.isDryRun ? deployment.dryRun() : deployment).perform(steps);
+            return 0;
+        });
     }
 
     private static void second() {
@@ -84,10 +99,11 @@ public final class Spirula {
                             description = "Encrypt the monitor's store: file:PATH or credential:NAME.")
                     @Nullable
                     String wrappingKey) {
-        new HostCommands(
-                        deployment,
-                        Objects.requireNonNullElse(wrappingKey, System.getenv().getOrDefault(WrappingKey.VARIABLE, "")))
-                .bootstrap(local, HostCommands.numeric(address));
+        String key = Objects.requireNonNullElse(wrappingKey, System.getenv().getOrDefault(WrappingKey.VARIABLE, ""));
+        on(ClusterOptions.HOST_CONF, deployment -> {
+            new HostCommands(deployment, key).bootstrap(local, HostCommands.numeric(address));
+            return 0;
+        });
     }
 
     @Command(name = "add-host", description = "Add a host to the cluster.", footer = "spirula add-host 10.0.0.2")
@@ -100,11 +116,14 @@ public final class Spirula {
                             paramLabel = "KEY",
                             description = "The key of the monitor's store (default: as in this host's ceph.conf).")
                     @Nullable
-                    String wrappingKey) {
+                    String wrappingKey,
+            @Mixin ClusterOptions.ForChange options) {
         String key = wrappingKey != null
                 ? wrappingKey
                 : local.run(HostScript.PROBE_WRAPPING_KEY.with()).out();
-        new HostCommands(deployment, key).add(HostCommands.numeric(address), wantsMonitor);
+        change(
+                options,
+                deployment -> new HostCommands(deployment, key).add(HostCommands.numeric(address), wantsMonitor));
     }
 
     @Command(
@@ -119,17 +138,21 @@ public final class Spirula {
                             paramLabel = "DEVICE|DIR",
                             description = "Empty disks or directories.")
                     List<String> paths,
-            @Mixin LayoutOptions layout) {
-        OsdCommands osds = new OsdCommands(deployment);
-        for (OsdLayout one : paths.stream().map(layout::with).toList()) {
-            osds.add(host, layout.isEncrypted ? osds.encrypt(host, one) : one);
-        }
-        remindOfBackup(layout);
+            @Mixin LayoutOptions layout,
+            @Mixin ClusterOptions options) {
+        List<OsdLayout> all = paths.stream().map(layout::with).toList();
+        on(options, deployment -> {
+            OsdCommands osds = new OsdCommands(deployment);
+            all.forEach(one -> osds.add(host, layout.isEncrypted ? osds.encrypt(host, one) : one));
+            remindOfBackup(layout);
+            ClusterComparison.print(deployment);
+            return 0;
+        });
     }
 
     private void remindOfBackup(LayoutOptions layout) {
         if (layout.isEncrypted) {
-            deployment.out().println("Only the monitors have the keys: run 'ceph-monstore-tool FILE backup' now.");
+            out.println("Only the monitors have the keys: run 'ceph-monstore-tool FILE backup' now.");
         }
     }
 
@@ -142,7 +165,8 @@ public final class Spirula {
             @Parameters(paramLabel = "DEVICE|DIR", description = "An empty disk or directory.") String path,
             @Option(names = "--no-dmcrypt", description = "Give an encrypted OSD a disk without encryption.")
                     boolean endsEncryption,
-            @Mixin LayoutOptions layout) {
+            @Mixin LayoutOptions layout,
+            @Mixin ClusterOptions options) {
         if (!id.matches("(osd\\.)?[0-9]{1,9}")) {
             throw new DeployException(id + " is not the number of an OSD");
         }
@@ -150,34 +174,42 @@ public final class Spirula {
             throw new DeployException("give either --dmcrypt or --no-dmcrypt");
         }
         String number = id.replace("osd.", "");
-        OsdCommands osds = new OsdCommands(deployment);
         OsdLayout disks = layout.with(path);
-        if (!endsEncryption && !layout.isEncrypted) {
-            osds.requireUnencrypted(number);
-        }
-        osds.replace(number, layout.isEncrypted ? osds.encrypt(osds.hostOf(number), disks) : disks);
-        remindOfBackup(layout);
+        on(options, deployment -> {
+            OsdCommands osds = new OsdCommands(deployment);
+            if (!endsEncryption && !layout.isEncrypted) {
+                osds.requireUnencrypted(number);
+            }
+            osds.replace(number, layout.isEncrypted ? osds.encrypt(osds.hostOf(number), disks) : disks);
+            remindOfBackup(layout);
+            ClusterComparison.print(deployment);
+            return 0;
+        });
     }
 
     @Command(
             name = "add-mds",
             description = "Start a metadata server for file systems.",
             footer = "spirula add-mds host2")
-    void addMds(@Parameters(paramLabel = "HOST", description = "The host's name.") String host) {
-        new HostCommands(deployment).addMds(host);
+    void addMds(
+            @Parameters(paramLabel = "HOST", description = "The host's name.") String host,
+            @Mixin ClusterOptions.ForChange options) {
+        change(options, deployment -> new HostCommands(deployment).addMds(host));
     }
 
     @Command(
             name = "remove-host",
             description = "Move a host's data away, then remove its daemons.",
             footer = "spirula remove-host host2")
-    void removeHost(@Parameters(paramLabel = "HOST", description = "The host's name.") String host) {
-        new HostCommands(deployment).remove(host);
+    void removeHost(
+            @Parameters(paramLabel = "HOST", description = "The host's name.") String host,
+            @Mixin ClusterOptions.ForChange options) {
+        change(options, deployment -> new HostCommands(deployment).remove(host));
     }
 
     @Command(description = "Show the hosts, their daemons and the cluster's health.", footer = "spirula status")
-    int status() {
-        return new StatusAndDoctorCommands(deployment, deployment.out()).status();
+    int status(@Mixin ClusterOptions options) {
+        return on(options, deployment -> new StatusAndDoctorCommands(deployment, out).status());
     }
 
     @Command(
@@ -197,12 +229,16 @@ public final class Spirula {
                             description = "How long to wait for the cluster at each host (default: ${DEFAULT-VALUE}).")
                     int waitSeconds,
             @Option(names = "--interrupt-clients", description = "Proceed even if clients have to wait for a host.")
-                    boolean interruptsClients) {
+                    boolean interruptsClients,
+            @Mixin ClusterOptions options) {
         if (finalizes == (file != null)) {
             throw new DeployException("upgrade needs either PACKAGE.deb or --finalize");
         }
         if (file == null) {
-            new GatewayUpgrade(deployment).finish();
+            on(options, deployment -> {
+                new GatewayUpgrade(deployment).finish();
+                return 0;
+            });
             return;
         }
         if (waitSeconds < 0) {
@@ -212,7 +248,10 @@ public final class Spirula {
         // The upgrade replaces this program's jars. A search for a missing resource opens all of them now, so that
         // classes can still be loaded afterwards.
         ClassLoader.getSystemResource("io/spirula/none");
-        new RollingUpgrade(deployment, Duration.ofSeconds(waitSeconds), interruptsClients).run(release);
+        on(options, deployment -> {
+            new RollingUpgrade(deployment, Duration.ofSeconds(waitSeconds), interruptsClients).run(release);
+            return 0;
+        });
     }
 
     @Command(
@@ -225,28 +264,31 @@ public final class Spirula {
                             arity = "0..1",
                             description = "A disk of a running server, to see what that protects.")
                     @Nullable
-                    Path disk) {
-        if (disk != null) {
-            if (isHere) {
-                throw new DeployException("give either --here or the disk of a server");
-            }
-            try (RadosCommandClient server = new RadosCommandClient(new DiskDirectory(disk).conf())) {
-                return printProtection(
-                        new Deployment(server, deployment.hosts(), deployment.out(), deployment.pause()));
-            }
+                    Path disk,
+            @Mixin ClusterOptions options) {
+        if (disk != null && (isHere || options.conf != null)) {
+            throw new DeployException("give only one of --here, --conf and the disk of a server");
         }
-        StatusAndDoctorCommands overview = new StatusAndDoctorCommands(deployment, deployment.out());
-        if (isHere || !Files.exists(CONF)) {
-            return overview.doctor(Map.of("this host", local));
-        }
-        Map<String, Host> hosts = new TreeMap<>();
-        deployment
-                .inventory()
-                .forEach((name, address) -> hosts.put(name, deployment.hosts().apply(address)));
-        int code = Math.max(overview.doctor(hosts), overview.ports());
-        overview.centralOptions();
-        new GatewayUpgrade(deployment).remind();
-        return Math.max(code, printProtection(deployment));
+        Path conf = disk != null ? new DiskDirectory(disk).conf() : options.conf(System.getenv());
+        boolean isNamed = disk != null || options.conf != null;
+        return on(conf, deployment -> {
+            StatusAndDoctorCommands overview = new StatusAndDoctorCommands(deployment, out);
+            if (isHere || !isNamed && !Files.exists(conf)) {
+                return overview.doctor(Map.of("this host", local));
+            }
+            Map<String, Host> hosts = new TreeMap<>();
+            deployment
+                    .inventory()
+                    .forEach((name, address) ->
+                            hosts.put(name, deployment.hosts().apply(address)));
+            int code = 0;
+            if (disk == null) {
+                code = Math.max(overview.doctor(hosts), overview.ports());
+                overview.centralOptions();
+                new GatewayUpgrade(deployment).remind();
+            }
+            return Math.max(Math.max(code, ClusterComparison.print(deployment)), printProtection(deployment));
+        });
     }
 
     private static int printProtection(Deployment of) {

@@ -62,6 +62,23 @@ final class FakeDeployment {
                 () -> atPause.run());
     }
 
+    /** Sets the monitor map. Each monitor is NAME=ADDRESS, after a minus sign if it is not in the quorum. */
+    void monitors(String... monitors) {
+        List<String> entries = new ArrayList<>();
+        List<String> quorum = new ArrayList<>();
+        for (String monitor : monitors) {
+            String[] parts = monitor.replaceFirst("^-", "").split("=", 2);
+            entries.add(
+                    "{\"name\": \"%s\", \"public_addrs\": {\"addrvec\": [{\"type\": \"v2\", \"addr\": \"%s:3300\"}]}}"
+                            .formatted(parts[0], parts[1]));
+            if (!monitor.startsWith("-")) {
+                quorum.add('"' + parts[0] + '"');
+            }
+        }
+        answers.put("mon dump", "{\"mons\": " + entries + "}");
+        answers.put("quorum_status", "{\"quorum_names\": " + quorum + ", \"monmap\": {\"mons\": " + entries + "}}");
+    }
+
     static DebianPackage release(String version, String upgradesFrom, Integer... formats) {
         return new DebianPackage(
                 Path.of("spirula.deb"),
@@ -78,7 +95,7 @@ final class FakeDeployment {
         if (prefix.equals("osd safe-to-destroy") && !"plain".equals(arguments.get("format"))) {
             return MissingNode.getInstance(); // As in Ceph, only the plain format has an exit code.
         }
-        if (prefix.contains("set") || prefix.contains("rm") || prefix.contains("destroy") || prefix.contains("new")) {
+        if (prefix.contains("set") || prefix.endsWith(" rm") || prefix.contains("destroy") || prefix.contains("new")) {
             changes.add(prefix);
         }
         try {

@@ -12,9 +12,14 @@ import java.util.Optional;
  */
 public record KnownDisk(int osd, Uuid uuid, String host, String device, String path) {
     static final String RECORDS = "disk/";
+
+    /** The start of the disks' entries in the config-key store. The OSD's id follows. */
+    public static final String KEYS = ClusterState.RECORDS + RECORDS;
+
     private static final String MONITOR_PREFIX = "disk-";
 
-    static Optional<KnownDisk> parse(int osd, String text) {
+    /** Parses the value of a disk's entry. */
+    public static Optional<KnownDisk> parse(int osd, String text) {
         String[] words = text.split(" ", 4);
         return words.length == 4 && words[0].matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
                 ? Optional.of(new KnownDisk(osd, Uuid.parse(words[0]), words[1], words[2], words[3]))
