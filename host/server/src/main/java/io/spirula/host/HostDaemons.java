@@ -6,6 +6,7 @@ import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.control.DeploymentMetadata;
 import io.spirula.common.kms.SealedText;
 import io.spirula.common.store.DirectoryTreeDeleter;
 import io.spirula.common.types.EntityName;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Configures and starts the ordinary daemons within this process.
@@ -45,7 +47,13 @@ record HostDaemons(ServerOptions options, HostMemory memory, Supplier<Membership
             Path.of(System.getProperty("java.io.tmpdir"), "spirula-crash-" + UUID.randomUUID());
 
     private DaemonHost host() {
-        return new DaemonHost(membership.get().host(), memory::bytesOf);
+        String disks = options.directories().stream()
+                .map(directory -> directory.toAbsolutePath().normalize().toString())
+                .collect(Collectors.joining(","));
+        return new DaemonHost(
+                membership.get().host(),
+                memory::bytesOf,
+                Map.of(DeploymentMetadata.KIND, DeploymentMetadata.SERVER, DeploymentMetadata.DISKS, disks));
     }
 
     private Config config(EntityName name, Map<String, String> own) {

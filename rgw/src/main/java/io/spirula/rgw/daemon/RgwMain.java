@@ -489,6 +489,7 @@ public final class RgwMain {
                 "hostname", HostName.brief(),
                 "ceph_version", ReportedCephVersion.LONG,
                 "frontend_config#0", config.get(RGW_FRONTENDS)));
+        description.putAll(program.deployment());
         String version = System.getProperty(ReportedCephVersion.SPIRULA_VERSION_PROPERTY);
         if (version != null) {
             description.put(ReportedCephVersion.SPIRULA_VERSION_KEY, version);

@@ -4,6 +4,7 @@ import static io.spirula.common.config.GlobalConf.KEYRING;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.DeploymentMetadata;
 import io.spirula.common.types.EntityName;
 import io.spirula.tools.cli.ClasspathResources;
 import java.io.BufferedReader;
@@ -104,6 +105,8 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
         command.addAll(arguments());
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().compute("CEPH_ARGS", environment::getOrDefault);
+        builder.environment()
+                .put(DeploymentMetadata.VSTART_DIR_VARIABLE, clusterDir.root().toString());
         builder.redirectError(ProcessBuilder.Redirect.to(clusterDir.output(name).toFile()))
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")));
         if (name.equals(ClusterSpec.GATEWAY)) { // All users of the host can read a command line.

@@ -64,7 +64,13 @@ public abstract class DaemonOwner {
     public final SortedMap<String, String> hostMetadata() {
         SortedMap<String, String> metadata = HostMetadata.collect();
         metadata.put("hostname", hostName());
+        metadata.putAll(deployment());
         return metadata;
+    }
+
+    /** Returns the part of the daemon's metadata that says how its process was started. */
+    public SortedMap<String, String> deployment() {
+        return HostMetadata.deployment();
     }
 
     /**

@@ -2,10 +2,12 @@ package io.spirula.common.daemon;
 
 import io.spirula.common.admin.ReportedCephVersion;
 import io.spirula.common.config.HostName;
+import io.spirula.common.control.DeploymentMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -43,6 +45,38 @@ public final class HostMetadata {
         facts.put("mem_total_kb", value(memory, "MemTotal:\\s*(\\d+).*"));
         facts.put("os", System.getProperty("os.name", ""));
         facts.values().removeIf(String::isEmpty);
+        return facts;
+    }
+
+    /** Returns how this process was started, under the keys of {@link DeploymentMetadata}. */
+    static SortedMap<String, String> deployment() {
+        SortedMap<String, String> facts = deployment(
+                Path.of("/proc/self/cgroup"),
+                System.getenv(),
+                ProcessHandle.current().pid());
+        String home = System.getProperty("spirula.home");
+        if (home != null) {
+            facts.put(
+                    DeploymentMetadata.BIN,
+                    Path.of(home, "bin").toAbsolutePath().normalize().toString());
+        }
+        return facts;
+    }
+
+    static SortedMap<String, String> deployment(Path cgroups, Map<String, String> environment, long pid) {
+        SortedMap<String, String> facts = new TreeMap<>(Map.of(DeploymentMetadata.KIND, DeploymentMetadata.OTHER));
+        String directory = environment.get(DeploymentMetadata.VSTART_DIR_VARIABLE);
+        String unit = value(cgroups, "\\d+:(?:name=systemd)?:/system\\.slice/(?:.*/)?([^/]+)\\.service");
+        // A shell may belong to a unit, such as that of sshd, which has not started the daemon.
+        boolean isOwnUnit = unit.matches("spirula|ceph-\\w+@.+")
+                || (!unit.isEmpty() && Long.toString(pid).equals(environment.get("SYSTEMD_EXEC_PID")));
+        if (directory != null) {
+            facts.put(DeploymentMetadata.KIND, DeploymentMetadata.VSTART);
+            facts.put(DeploymentMetadata.VSTART_DIR, directory);
+        } else if (isOwnUnit) {
+            facts.put(DeploymentMetadata.KIND, DeploymentMetadata.SYSTEMD);
+            facts.put(DeploymentMetadata.UNIT, unit);
+        }
         return facts;
     }
 

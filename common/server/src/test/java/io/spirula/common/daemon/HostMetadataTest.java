@@ -7,8 +7,11 @@ import io.spirula.common.config.HostName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HostMetadataTest {
     @Test
@@ -63,5 +66,24 @@ class HostMetadataTest {
         Path path = root.resolve(file);
         Files.createDirectories(path.resolveSibling("."));
         Files.writeString(path, text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0::/system.slice/system-ceph.slice/ceph-osd@3.service, , , systemd, ceph-osd@3",
+        "1:name=systemd:/system.slice/spirula.service, , , systemd, spirula",
+        "0::/system.slice/storage.service, SYSTEMD_EXEC_PID, 42, systemd, storage",
+        "0::/system.slice/ssh.service, SYSTEMD_EXEC_PID, 7, other, ",
+        "0::/system.slice/spirula.service, SPIRULA_VSTART_DIR, /tmp/c, vstart, ",
+        "0::/, , , other, ",
+    })
+    void aDaemonNamesOnlyTheUnitThatHasStartedIt(
+            String cgroup, String variable, String value, String kind, String unit, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("cgroup"), cgroup + "\n");
+        Map<String, String> facts =
+                HostMetadata.deployment(file, variable == null ? Map.of() : Map.of(variable, value), 42);
+        assertThat(facts).containsEntry("deployment", kind);
+        assertThat(facts.get("deployment_unit")).isEqualTo(unit);
     }
 }

@@ -8,7 +8,9 @@ import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -26,6 +28,7 @@ public final class HostedDaemon extends DaemonOwner {
     private static final LocalNetwork NETWORK = new LocalNetwork();
 
     private final String host;
+    private final Map<String, String> deployment;
     private final List<NettyReactor> reactors = new CopyOnWriteArrayList<>();
     private volatile Duration longestDelay = Duration.ZERO;
     private volatile boolean hasJoined;
@@ -37,8 +40,24 @@ public final class HostedDaemon extends DaemonOwner {
     }
 
     HostedDaemon(String host, Set<Class<? extends RuntimeException>> userErrors, long heapBytes) {
+        this(host, Map.of(), userErrors, heapBytes);
+    }
+
+    HostedDaemon(
+            String host,
+            Map<String, String> deployment,
+            Set<Class<? extends RuntimeException>> userErrors,
+            long heapBytes) {
         super("spirula", userErrors, heapBytes);
         this.host = host;
+        this.deployment = deployment;
+    }
+
+    @Override
+    public SortedMap<String, String> deployment() {
+        SortedMap<String, String> all = super.deployment();
+        all.putAll(deployment);
+        return all;
     }
 
     @Override
