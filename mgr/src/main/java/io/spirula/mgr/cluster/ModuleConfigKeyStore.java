@@ -1,8 +1,14 @@
 package io.spirula.mgr.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
 import io.spirula.common.mgrlink.MonitorStateChange;
+import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +32,24 @@ public record ModuleConfigKeyStore(ClusterView cluster, LocalMonitorClient monit
     public @Nullable Bytes latest(String key) {
         MonitorStateChange.SetConfigKey pending = monitor.pendingValue(key);
         return pending == null ? value(key) : pending.value();
+    }
+
+    /** Returns the {@link #latest} value of a config-key as JSON, or a missing node if it has none or is no JSON. */
+    public JsonNode latestJson(String key) {
+        Bytes value = latest(key);
+        try {
+            return value == null ? MissingNode.getInstance() : Jackson.mapper().readTree(value.toArray());
+        } catch (IOException e) { // An operator can set any value with `ceph config-key set`.
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** Stages a write of a JSON value, unless the config-key has that value already. */
+    public void putJson(String key, Json value) {
+        Bytes text = Json.render(value, "json");
+        if (!Objects.equals(text, latest(key))) {
+            put(key, text);
+        }
     }
 
     /** Passes every committed key with a prefix, and its value, to {@code action} in order. */

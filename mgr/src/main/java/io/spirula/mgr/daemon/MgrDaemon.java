@@ -8,6 +8,7 @@ import static io.spirula.common.config.MonConf.MON_TICK_INTERVAL;
 
 import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.auth.AuthClient;
+import io.spirula.common.auth.AuthMethod;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.RotatingKeyRing;
 import io.spirula.common.auth.ServiceAuthServer;
@@ -46,6 +47,7 @@ import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.crash.CrashModule;
 import io.spirula.mgr.dashboard.DashboardModule;
+import io.spirula.mgr.gateway.GatewayModule;
 import io.spirula.mgr.health.GatewayHealthModule;
 import io.spirula.mgr.health.PgHealthModule;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
@@ -213,8 +215,11 @@ public final class MgrDaemon implements MonToMgrInterface {
         modules.add("balancer", r -> new BalancerModule(cluster, pgMap, monitor, config, r, ZoneId.systemDefault()));
     }
 
-    /** Adds the modules crash, dashboard, volumes, rbd_support and prometheus. Returns the prometheus module. */
+    /** Adds the modules for gateways, crash, dashboard, volumes, rbd_support and prometheus. Returns the last one. */
     private PrometheusModule addServiceModules(Config config, Clock clock) {
+        boolean needsKeys = !context.authSettings().serviceMethods().contains(AuthMethod.NONE);
+        GatewayModule gateways =
+                modules.add("gateways", r -> new GatewayModule(store(), reports.services(), needsKeys, config, clock));
         modules.add("crash", r -> new CrashModule(store(), config, clock));
 
         modules.add(
@@ -242,6 +247,7 @@ public final class MgrDaemon implements MonToMgrInterface {
                         reports.health(),
                         reports.mdsCounters(),
                         samples,
+                        gateways::snapshot,
                         config,
                         r));
     }

@@ -42,6 +42,7 @@ public record ClusterMetrics(ClusterSnapshot state, PrometheusTextWriter page) {
         PoolMetrics.of(state, page).write();
         space();
         state.fileSystems().write(page);
+        state.gateways().write(page);
     }
 
     private void gauge(String name, String help, long value) {

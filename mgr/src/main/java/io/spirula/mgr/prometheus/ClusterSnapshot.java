@@ -6,6 +6,7 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
+import io.spirula.mgr.gateway.GatewaySnapshot;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -42,4 +43,5 @@ public record ClusterSnapshot(
         String health,
         SortedMap<String, HealthHistory.CheckHistory> checks,
         SortedMap<String, Long> slowOps,
-        FsMetrics fileSystems) {}
+        FsMetrics fileSystems,
+        GatewaySnapshot gateways) {}

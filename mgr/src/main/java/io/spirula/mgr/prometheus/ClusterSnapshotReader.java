@@ -4,6 +4,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.gateway.GatewaySnapshot;
 import io.spirula.mgr.stats.DaemonSlowOps;
 import io.spirula.mgr.stats.MdsPerfCounters;
 import io.spirula.mgr.stats.PgMap;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Takes a snapshot of the cluster's state for a Prometheus scrape. Called on the manager's reactor. */
 public final class ClusterSnapshotReader {
@@ -19,6 +21,7 @@ public final class ClusterSnapshotReader {
     private final DaemonSlowOps daemonHealth;
     private final MdsPerfCounters mdsCounters;
     private final HealthHistory history;
+    private final Supplier<GatewaySnapshot> gateways;
     private final TreeMap<Integer, OsdMetadata> metadata = new TreeMap<>();
 
     public ClusterSnapshotReader(
@@ -26,12 +29,14 @@ public final class ClusterSnapshotReader {
             PgMap pgMap,
             DaemonSlowOps daemonHealth,
             MdsPerfCounters mdsCounters,
-            HealthHistory history) {
+            HealthHistory history,
+            Supplier<GatewaySnapshot> gateways) {
         this.cluster = cluster;
         this.pgMap = pgMap;
         this.daemonHealth = daemonHealth;
         this.mdsCounters = mdsCounters;
         this.history = history;
+        this.gateways = gateways;
     }
 
     public ClusterSnapshot read() {
@@ -54,7 +59,8 @@ public final class ClusterSnapshotReader {
                 cluster.state().health().status(),
                 history.events(),
                 daemonHealth.slowOps(),
-                FsMetrics.read(cluster, mdsCounters));
+                FsMetrics.read(cluster, mdsCounters),
+                gateways.get());
     }
 
     /** Returns the metadata of all OSDs. It is extracted only for OSDs that have booted since the last call. */

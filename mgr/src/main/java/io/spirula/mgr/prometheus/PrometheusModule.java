@@ -20,6 +20,7 @@ import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.LocalMonitorClient;
+import io.spirula.mgr.gateway.GatewaySnapshot;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.rbd.ImageMetrics;
@@ -121,6 +122,7 @@ public final class PrometheusModule implements ManagerModule {
             DaemonSlowOps daemonHealth,
             MdsPerfCounters mdsCounters,
             Supplier<List<ImageMetrics.ImageIoSample>> images,
+            Supplier<GatewaySnapshot> gateways,
             Config config,
             Reactor reactor) {
         this.monitorName = monitorName;
@@ -131,7 +133,7 @@ public final class PrometheusModule implements ManagerModule {
         this.reactor = reactor;
         timer = new SingleTaskTimer(reactor);
         shared = new MetricsResponseCache(reactor.clock(), PrometheusScrapeHandler.TIMEOUT);
-        reader = new ClusterSnapshotReader(cluster, pgMap, daemonHealth, mdsCounters, history);
+        reader = new ClusterSnapshotReader(cluster, pgMap, daemonHealth, mdsCounters, history, gateways);
     }
 
     @Override

@@ -201,6 +201,9 @@ public final class DaemonServer implements Dispatcher {
         AuthenticatedPeer peer = connection.authenticated();
         if (peer != null) {
             reports.mdsCounters().forget(peer.globalId());
+            if (connection.attachment() instanceof ServiceDaemonRegistry.DaemonName name) {
+                reports.services().disconnected(name, peer.globalId());
+            }
         }
         if (peer != null && newest(peer.name()).isEmpty()) {
             reports.health().forgetIf(peer.name()::equals);

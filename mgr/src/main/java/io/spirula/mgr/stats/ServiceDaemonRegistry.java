@@ -6,16 +6,19 @@ import io.spirula.common.command.Json;
 import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
+import io.spirula.common.mgrlink.GatewayStatusKeys;
 import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,9 @@ public final class ServiceDaemonRegistry {
     /** The memory overhead, in characters, that is charged per daemon and per metadata or status entry. */
     private static final int OVERHEAD = 100;
 
+    /** The time in which a gateway must report again after its connection has closed. It reports every 2 seconds. */
+    private static final Duration RECONNECT_GRACE = Duration.ofSeconds(10);
+
     /**
      * The identity of a daemon in the service map: its service, such as {@code rbd-mirror}, and its name within that
      * service.
@@ -60,10 +66,23 @@ public final class ServiceDaemonRegistry {
         }
     }
 
+    /** A daemon's registration and its last report. */
+    public record Registration(
+            DaemonName name,
+            EntityName key,
+            long globalId,
+            EntityAddr addr,
+            Map<String, String> metadata,
+            Map<String, String> status) {}
+
     private final Clock clock;
     private final TreeMap<DaemonName, Daemon> daemons =
             new TreeMap<>(Comparator.comparing(DaemonName::service).thenComparing(DaemonName::daemon));
     private final Map<EntityName, Long> charactersByKey = new TreeMap<>();
+
+    /** The times at which gateways lost their connections, if they have not reported since. */
+    private final Map<DaemonName, Instant> disconnected = new HashMap<>();
+
     private ManagerReport.@Nullable ServiceMap map;
     private long characters;
     private long epoch = 1;
@@ -124,11 +143,21 @@ public final class ServiceDaemonRegistry {
         }
     }
 
+    /** Notes that a daemon's connection has closed. A gateway then expires sooner, because it has probably ended. */
+    public void disconnected(DaemonName name, long globalId) {
+        Daemon d = daemons.get(name);
+        if (d != null && d.globalId == globalId && name.service.equals(GATEWAYS)) {
+            disconnected.putIfAbsent(name, clock.now());
+        }
+    }
+
     /** Removes the daemons that have not reported for some time. Ceph: mgr_service_beacon_grace. */
     public void expire(Duration grace) {
-        Instant limit = clock.now().minus(grace);
+        Instant now = clock.now();
+        Instant limit = now.minus(grace);
         daemons.entrySet().stream()
-                .filter(e -> e.getValue().seen.isBefore(limit))
+                .filter(e -> e.getValue().seen.isBefore(limit)
+                        || disconnected.getOrDefault(e.getKey(), now).isBefore(now.minus(RECONNECT_GRACE)))
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(this::remove);
@@ -147,11 +176,13 @@ public final class ServiceDaemonRegistry {
         charactersByKey.put(daemon.key, ofKey);
         characters = after;
         daemons.put(name, daemon);
+        disconnected.remove(name);
         return true;
     }
 
     private void remove(DaemonName name) {
         Daemon daemon = Objects.requireNonNull(daemons.remove(name));
+        disconnected.remove(name);
         long size = size(name, daemon);
         characters -= size;
         charactersByKey.computeIfPresent(daemon.key, (key, used) -> used == size ? null : used - size);
@@ -180,6 +211,18 @@ public final class ServiceDaemonRegistry {
         daemons.forEach((name, daemon) ->
                 services.computeIfAbsent(name.service, s -> new TreeMap<>()).put(name.daemon, daemon));
         return services;
+    }
+
+    /** Returns the registered daemons of a service, the one that has registered last at the end. */
+    public List<Registration> of(String service) {
+        return daemons.entrySet().stream()
+                .filter(e -> e.getKey().service.equals(service))
+                .sorted(Comparator.comparingLong(e -> e.getValue().startEpoch))
+                .map(e -> {
+                    Daemon d = e.getValue();
+                    return new Registration(e.getKey(), d.key, d.globalId, d.addr, d.metadata, d.status);
+                })
+                .toList();
     }
 
     /** One value of a daemon's status, and the time since the daemon has reported it. */
@@ -245,19 +288,32 @@ public final class ServiceDaemonRegistry {
     public String statusText() {
         StringBuilder out = new StringBuilder();
         byService().forEach((service, members) -> {
-            long hosts = members.values().stream()
-                    .map(d -> d.metadata.get("hostname"))
-                    .filter(Objects::nonNull)
-                    .distinct()
-                    .count();
+            List<Daemon> active = members.values().stream()
+                    .filter(d -> !d.status.containsKey(GatewayStatusKeys.START_FAILURE))
+                    .toList();
+            if (active.isEmpty()) {
+                return;
+            }
             out.append("\n    ")
                     .append(CommandInvocation.shown(service))
                     .append(": ")
-                    .append(members.size());
-            out.append(members.size() > 1 ? " daemons active" : " daemon active");
-            out.append(hosts > 0 ? " (" + hosts + " hosts)" : "");
+                    .append(active.size());
+            out.append(active.size() > 1 ? " daemons active" : " daemon active");
+            String groups = Stream.concat(count(active, "hostname", "hosts"), count(active, "zone_id", "zones"))
+                    .collect(Collectors.joining(", "));
+            out.append(groups.isEmpty() ? "" : " (" + groups + ")");
         });
         return out.toString();
+    }
+
+    /** Returns the number of different values that a key has in the daemons' metadata, unless none has the key. */
+    private static Stream<String> count(List<Daemon> members, String key, String unit) {
+        long count = members.stream()
+                .map(d -> d.metadata.get(key))
+                .filter(Objects::nonNull)
+                .distinct()
+                .count();
+        return count == 0 ? Stream.empty() : Stream.of(count + " " + unit);
     }
 
     /** Returns the service map for the monitor. It is cached until a daemon registers or is removed. */

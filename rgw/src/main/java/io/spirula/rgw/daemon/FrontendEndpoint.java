@@ -1,9 +1,11 @@
 package io.spirula.rgw.daemon;
 
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.mgrlink.GatewayStatusKeys;
 import io.spirula.rgw.http.TlsCertificate;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +82,14 @@ public record FrontendEndpoint(
                 ? "127.0.0.1"
                 : address.getHostString();
         return (certificates == null ? "http://" : "https://") + host + ":" + port;
+    }
+
+    /** Returns the URL of a port at the endpoint's address for the manager, which knows the address of this host. */
+    String reportedUrl(int port) {
+        InetAddress ip = address.getAddress();
+        String host = ip == null || ip.isAnyLocalAddress() ? GatewayStatusKeys.ANY_HOST : address.getHostString();
+        return (certificates == null ? "http://" : "https://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + port;
     }
 
     private static int port(String text, String option) {

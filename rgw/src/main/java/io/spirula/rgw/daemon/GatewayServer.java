@@ -49,14 +49,17 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -94,6 +97,7 @@ public final class GatewayServer implements AutoCloseable {
     private final Packer packer;
     private final WorkerThreads workers;
     private final List<HttpServer> frontends = new ArrayList<>();
+    private final List<TlsCertificate> certificates = new CopyOnWriteArrayList<>();
     private final ConnectionAdmission connections;
     private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
     private final S3ServiceOptions options;
@@ -320,8 +324,14 @@ public final class GatewayServer implements AutoCloseable {
         return frontend.port();
     }
 
+    /** Returns the earliest end of the certificates that are served, or nothing without TLS. */
+    Optional<Instant> certificateExpires() {
+        return certificates.stream().map(TlsCertificate::expires).min(Instant::compareTo);
+    }
+
     private void keepReloading(@Nullable TlsCertificate certificate, InetSocketAddress address) {
         if (certificate != null) {
+            certificates.add(certificate);
             repeat(
                     "reload the certificate of " + address,
                     CERTIFICATE_PAUSE,

@@ -54,7 +54,6 @@ import io.spirula.rgw.store.StoreFormat;
 import io.spirula.rgw.store.file.FileStore;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.zone.RealmMembership;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -67,6 +66,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -123,6 +123,7 @@ public final class RgwMain {
     private final boolean hasRoot;
     private final Consumer<Started> started;
     private final List<NettyReactor> reactors = new ArrayList<>();
+    private boolean hasListened;
 
     /**
      * A gateway that has begun to listen.
@@ -295,11 +296,27 @@ public final class RgwMain {
             } while (all.size() < wantedReactors());
             boolean isCentral = config.centralValues().containsKey(RGW_FRONTENDS.name());
             serve(all, clients.getFirst(), isCentral ? endpoints() : local, given);
+        } catch (RuntimeException e) {
+            if (!hasListened && !clients.isEmpty() && !program.hasFailed()) {
+                reportStartFailure(clients.getFirst(), e);
+            }
+            throw e;
         } finally {
             if (!program.hasFailed()) { // Otherwise they have ended with their reactors.
                 all.forEach(each -> each.store().close());
                 clients.forEach(Rados::close);
             }
+        }
+    }
+
+    private void reportStartFailure(Rados rados, RuntimeException failure) throws InterruptedException {
+        String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        try {
+            await(
+                    SyncStatusReporter.reportStartFailure(reactors.getFirst(), rados, description(), reason),
+                    STOP_TIMEOUT);
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
         }
     }
 
@@ -398,15 +415,6 @@ public final class RgwMain {
                 new WrappingKeyLabel(files.directory())
                         .write(gateway.objects().keyRing().store().wrappedBy());
             }
-            if (rados != null) {
-                DamagedIndexMonitor indexes = new DamagedIndexMonitor(
-                        gateway.objects(), store.repair().orElseThrow(), reactor);
-                indexes.start();
-                remindOfUpgrade(reactor, store);
-                BackgroundTasks tasks = gateway.objects().background();
-                new SyncStatusReporter(reactor, rados, gateway.site(), indexes, gateway.packer(), tasks, description())
-                        .start();
-            }
             InitialAdminUser first = new InitialAdminUser(gateway.objects(), hasRoot);
             boolean generates = hasRoot && given == null && !await(first.hasKey());
             // Clients that wait for the port can use the key as soon as it is open.
@@ -416,10 +424,21 @@ public final class RgwMain {
                             ? await(first.find(given))
                             : null;
             List<String> urls = new ArrayList<>();
+            List<String> reportedUrls = new ArrayList<>();
             for (FrontendEndpoint endpoint : endpoints) {
-                urls.add(listen(gateway, endpoint));
+                int port = listen(gateway, endpoint);
+                urls.add(endpoint.url(port));
+                reportedUrls.add(endpoint.reportedUrl(port));
             }
             String console = serveConsole(gateway, endpoints, urls);
+            hasListened = true;
+            if (rados != null) { // The manager takes a gateway that reports for one that serves.
+                DamagedIndexMonitor indexes = new DamagedIndexMonitor(
+                        gateway.objects(), store.repair().orElseThrow(), reactor);
+                indexes.start();
+                remindOfUpgrade(reactor, store);
+                new SyncStatusReporter(reactor, rados, gateway, indexes, reportedUrls, description()).start();
+            }
             warnOfWeakSettings(effective, key);
             LOG.info("reactors: {}, connection limit: {}", all.size(), gateway.maxConnections());
             LOG.info("serving S3 on {}", String.join(" ", urls));
@@ -486,7 +505,7 @@ public final class RgwMain {
     private Map<String, String> description() {
         Map<String, String> description = new TreeMap<>(Map.of(
                 "id", config.name().id().replaceFirst("^rgw\\.", ""),
-                "hostname", HostName.brief(),
+                "hostname", HostName.brief(program.hostName()),
                 "ceph_version", ReportedCephVersion.LONG,
                 "frontend_config#0", config.get(RGW_FRONTENDS)));
         description.putAll(program.deployment());
@@ -521,9 +540,9 @@ public final class RgwMain {
                 .sample(metadata, 1);
     }
 
-    private static String listen(GatewayServer gateway, FrontendEndpoint endpoint) {
+    private static int listen(GatewayServer gateway, FrontendEndpoint endpoint) {
         try {
-            return endpoint.url(gateway.listen(endpoint.address(), endpoint.readCertificate()));
+            return gateway.listen(endpoint.address(), endpoint.readCertificate());
         } catch (IOException e) {
             throw new ConfigException(String.valueOf(e.getMessage()), e);
         }

@@ -3,6 +3,7 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.common.mgrlink.GatewayStatusKeys;
 import io.spirula.common.stream.FutureFailures;
 import io.spirula.librados.ClusterAccess;
 import io.spirula.librados.Rados;
@@ -10,13 +11,11 @@ import io.spirula.rgw.admin.BucketAdmin;
 import io.spirula.rgw.admin.EncryptionSummary;
 import io.spirula.rgw.admin.SyncStatusDocument;
 import io.spirula.rgw.operation.DefaultOwnership;
-import io.spirula.rgw.packer.Packer;
 import io.spirula.rgw.repair.DamagedIndexMonitor;
 import io.spirula.rgw.store.rados.GatewayPools;
-import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.zone.RealmMembership;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -24,20 +23,40 @@ import java.util.stream.Collectors;
 
 /**
  * Reports the status of the replication, the damaged bucket indexes, the overdue backlogs of packing and the failing
- * tasks to the manager, which shows them in its API and as health checks. It also says what the gateway encrypts, and
- * who owns uploaded objects.
+ * tasks to the manager, which shows them in its API and as health checks. It also says where the gateway serves, when
+ * its certificate ends, what it encrypts, and who owns uploaded objects.
  *
+ * @param endpoints the URLs at which the gateway listens
  * @param metadata describes the gateway, with the names that Ceph's rgw_rados.cc uses
  */
 record SyncStatusReporter(
         Reactor reactor,
         Rados rados,
-        MultisiteAgent site,
+        GatewayServer gateway,
         DamagedIndexMonitor indexes,
-        Packer packer,
-        BackgroundTasks tasks,
+        List<String> endpoints,
         Map<String, String> metadata) {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final Duration FAILURE_INTERVAL = Duration.ofMillis(200);
+    private static final int FAILURE_REPORTS = 5;
+
+    /**
+     * Tells the manager why the gateway cannot start. The manager does not acknowledge reports, and the client has yet
+     * to find it, so the report is repeated for a second. The future completes after that.
+     */
+    static CompletableFuture<Void> reportStartFailure(
+            Reactor reactor, Rados rados, Map<String, String> metadata, String reason) {
+        var state = new MgrOpen.Service(metadata, Map.of(GatewayStatusKeys.START_FAILURE, reason));
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        reactor.execute(() -> {
+            for (int i = 0; i < FAILURE_REPORTS; i++) {
+                reactor.schedule(
+                        FAILURE_INTERVAL.multipliedBy(i), () -> ClusterAccess.reportService(rados, "rgw", state));
+            }
+            reactor.schedule(FAILURE_INTERVAL.multipliedBy(FAILURE_REPORTS), () -> done.complete(null));
+        });
+        return done;
+    }
 
     /** Reports until the reactor is closed. */
     void start() {
@@ -46,9 +65,12 @@ record SyncStatusReporter(
 
     /** Returns whether the operator has chosen the owner of objects, as text; empty if that cannot be read. */
     private CompletableFuture<String> readOwnership() {
-        CompletableFuture<String> read = FutureFailures.attempt(() -> DefaultOwnership.ofNewBuckets(site.gateway()))
+        CompletableFuture<String> read = FutureFailures.attempt(() -> DefaultOwnership.ofNewBuckets(gateway.objects()))
                 .thenApply(chosen -> String.valueOf(chosen.isPresent()));
-        return tasks.run("read the default ownership", () -> read).thenCompose(x -> read.exceptionally(logged -> ""));
+        return gateway.objects()
+                .background()
+                .run("read the default ownership", () -> read)
+                .thenCompose(x -> read.exceptionally(logged -> ""));
     }
 
     /** Sends a report without waiting for the store, whose failures it has to tell. */
@@ -56,30 +78,37 @@ record SyncStatusReporter(
         String isChosen = lookup.getNow(wasChosen);
         CompletableFuture<String> next = lookup.isDone() && !Boolean.parseBoolean(isChosen) ? readOwnership() : lookup;
         String damaged = indexes.damaged().stream().map(BucketAdmin::name).collect(Collectors.joining("\n"));
-        String failing = String.join("\n", tasks.lastingFailures());
-        String backlogs = packer.overdueBacklogs(GatewayPools.DATA).stream()
+        String failing = String.join("\n", gateway.objects().background().lastingFailures());
+        String backlogs = gateway.packer().overdueBacklogs(GatewayPools.DATA).stream()
                 .map(line -> "gateway " + metadata.get("id") + " on " + metadata.get("hostname") + ": " + line)
                 .collect(Collectors.joining("\n"));
         reactor.schedule(INTERVAL, () -> report(isChosen, next));
         Map<String, String> status =
                 new TreeMap<>(Map.of("damaged_indexes", damaged, "failing_tasks", failing, "pack_backlogs", backlogs));
-        status.put("encryption", String.join("\n", EncryptionSummary.of(site.gateway())));
+        status.put("encryption", String.join("\n", EncryptionSummary.of(gateway.objects())));
         status.put(DefaultOwnership.STATUS_KEY, isChosen);
-        RealmMembership membership = site.membership();
+        status.put(GatewayStatusKeys.ENDPOINTS, String.join(" ", endpoints));
+        gateway.certificateExpires()
+                .ifPresent(end -> status.put(
+                        GatewayStatusKeys.CERTIFICATE_EXPIRES, Long.toString(Math.max(0, end.getEpochSecond()))));
+        RealmMembership membership = gateway.site().membership();
+        Map<String, String> all = new TreeMap<>(metadata);
+        all.put("zone_id", membership.self().id());
+        all.put("zone_name", membership.period().nameOf(membership.self().id()));
         if (!membership.isInRealm()) {
-            ClusterAccess.reportService(rados, "rgw", new MgrOpen.Service(metadata, status));
+            ClusterAccess.reportService(rados, "rgw", new MgrOpen.Service(all, status));
             return;
         }
-        Map<String, String> all = new TreeMap<>(metadata);
         all.put("realm_id", membership.period().realmId());
         all.put("realm_name", membership.period().realmName());
         all.put("zonegroup_id", membership.group().id());
         all.put("zonegroup_name", membership.group().name());
-        all.put("zone_id", membership.self().id());
-        all.put("zone_name", membership.period().nameOf(membership.self().id()));
         status.put(
                 "sync_status",
-                SyncStatusDocument.write(JsonFormatter.compact(), membership, site.status())
+                SyncStatusDocument.write(
+                                JsonFormatter.compact(),
+                                membership,
+                                gateway.site().status())
                         .toString());
         ClusterAccess.reportService(rados, "rgw", new MgrOpen.Service(all, status));
     }

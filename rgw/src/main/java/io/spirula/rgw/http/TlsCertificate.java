@@ -13,6 +13,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
@@ -26,6 +27,7 @@ public final class TlsCertificate implements ServerTls {
     private final PemSource source;
     private final String description;
     private volatile SslContext context;
+    private volatile Instant expires;
     private ServerCertificate served;
 
     private TlsCertificate(PemSource source, String description) throws IOException {
@@ -33,6 +35,7 @@ public final class TlsCertificate implements ServerTls {
         this.description = description;
         served = source.read();
         context = contextOf(served);
+        expires = served.expires();
     }
 
     /** Returns a certificate that never changes. */
@@ -62,8 +65,14 @@ public final class TlsCertificate implements ServerTls {
             return false;
         }
         context = contextOf(pem);
+        expires = pem.expires();
         served = pem;
         return true;
+    }
+
+    /** Returns the end of the certificate that new connections get. */
+    public Instant expires() {
+        return expires;
     }
 
     private SslContext contextOf(ServerCertificate pem) throws IOException {

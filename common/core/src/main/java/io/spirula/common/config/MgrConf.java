@@ -97,6 +97,10 @@ public final class MgrConf {
     public static final Setting<Long> MGR_RBD_SUPPORT_MAX_CONCURRENT_SNAP_CREATE = ALL.integer(
                     "mgr/rbd_support/max_concurrent_snap_create", INT, 10)
             .about("number of scheduled mirror snapshots that are created at a time");
+    public static final Setting<Duration> MGR_CERTIFICATE_WARN_PERIOD = ALL.seconds(
+                    "mgr_certificate_warn_period", SECS, 1_209_600)
+            .services("mgr")
+            .about("seconds before the end of a gateway's or the console's certificate at which health warns");
     public static final Setting<Boolean> MGR_DEBUG_AGGRESSIVE_PG_NUM_CHANGES = ALL.bool(
                     "mgr_debug_aggressive_pg_num_changes", false)
             .level("dev")
@@ -133,6 +137,9 @@ public final class MgrConf {
     public static final Setting<Duration> MGR_TICK_PERIOD = ALL.seconds("mgr_tick_period", SECS, 2)
             .services("mgr")
             .about("seconds between the manager's rounds of periodic work");
+    public static final Setting<Duration> MGR_ZONE_BEHIND_WARN_AGE = ALL.seconds("mgr_zone_behind_warn_age", SECS, 300)
+            .services("mgr")
+            .about("seconds for which an S3 zone may be behind or unreachable before health warns; 0 for no warning");
     public static final Setting<Double> TARGET_MAX_MISPLACED_RATIO = ALL.real("target_max_misplaced_ratio", 0.05)
             .level("basic")
             .about("fraction of misplaced objects at which balancing and changes of pgp_num pause");

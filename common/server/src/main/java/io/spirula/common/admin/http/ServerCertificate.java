@@ -148,6 +148,19 @@ public record ServerCertificate(String chain, String key) {
         }
     }
 
+    /**
+     * Returns the end of the server's own certificate. The others do not count, because chains may include an expired
+     * certificate for which clients have a substitute.
+     *
+     * @throws IOException with a one-line message, if the chain is invalid
+     */
+    public Instant expires() throws IOException {
+        return ((X509CertificateHolder)
+                        parse(chain, CERTIFICATES, "certificate").getFirst())
+                .getNotAfter()
+                .toInstant();
+    }
+
     private Certificate[] certificates() throws IOException, GeneralSecurityException {
         List<Certificate> all = new ArrayList<>();
         for (Object found : parse(chain, CERTIFICATES, "certificate")) {

@@ -1,0 +1,18 @@
+package io.spirula.common.mgrlink;
+
+/** The keys of the status with which an S3 gateway tells the manager whether and where it serves. */
+public final class GatewayStatusKeys {
+    /** The URLs that serve S3, separated by spaces. */
+    public static final String ENDPOINTS = "endpoints";
+
+    /** The host of an endpoint that listens on all addresses. */
+    public static final String ANY_HOST = "*";
+
+    /** The end of the certificate that is served, in seconds since 1970. It is absent without TLS. */
+    public static final String CERTIFICATE_EXPIRES = "certificate_expires";
+
+    /** The reason why the gateway cannot start. A gateway that serves does not report it. */
+    public static final String START_FAILURE = "start_failure";
+
+    private GatewayStatusKeys() {}
+}
