@@ -214,7 +214,7 @@ public final class MonDaemon {
         sessions = new MonSessionMap();
         EntityName self = new EntityName(EntityType.MON, name);
 
-        monmap = new MonmapService(store, clock, sessions, initialMap);
+        monmap = new MonmapService(store, reactor, sessions, initialMap);
         var trimLimits = new OsdmapService.TrimLimits(this::minLastEpochClean, () -> config.get(MON_MIN_OSDMAP_EPOCHS));
         osdmap = new OsdmapService(
                 store, reactor, fsid, sessions, () -> InitialMaps.osdMap(fsid, config, clock), trimLimits);

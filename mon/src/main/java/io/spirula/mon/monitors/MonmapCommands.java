@@ -20,6 +20,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.service.DaemonMetadata;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -127,6 +128,19 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
         EntityAddr msgr2 =
                 orInvalid(parsed.isEmpty() ? null : parsed.get(0).msgr2(), "addr " + text + " does not parse");
         return EntityAddrs.of(msgr2.port() == 0 ? msgr2.withPort(MSGR2_PORT) : msgr2);
+    }
+
+    /** Returns a monitor's addresses. Refuses them unless clients could connect to the monitor by each of them. */
+    static EntityAddrs usable(EntityAddrs addrs) {
+        List<InetAddress> hosts = addrs.list().stream()
+                .map(one -> one.toSocketAddress().getAddress())
+                .distinct()
+                .toList();
+        invalidIf(hosts.size() > 1, "a monitor listens at one IP address, so it cannot have " + addrs);
+        invalidIf(
+                hosts.stream().anyMatch(ip -> ip.isAnyLocalAddress() || ip.isMulticastAddress()),
+                "clients cannot connect to " + addrs + ": give the address of the monitor's host");
+        return addrs;
     }
 
     private CommandHandlerResult add(CommandInvocation call) {

@@ -141,7 +141,7 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
         known(map, name);
         List<EntityAddrs> parsed = MonmapCommands.literals(text);
         invalidIf(parsed.isEmpty() || parsed.get(0).msgr2() == null, "failed to parse addrs '" + text + "'");
-        EntityAddrs addrs = parsed.get(0);
+        EntityAddrs addrs = MonmapCommands.usable(parsed.get(0));
         int other = map.rank(addrs);
         if (other >= 0 && !map.ranks().get(other).equals(name)) {
             return CommandHandlerResult.refused(

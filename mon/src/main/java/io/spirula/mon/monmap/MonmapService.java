@@ -2,6 +2,7 @@ package io.spirula.mon.monmap;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.mon.MonMapMessage;
 import io.spirula.mon.service.DaemonMetadata;
@@ -10,6 +11,7 @@ import io.spirula.mon.session.MonSession;
 import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +23,18 @@ public final class MonmapService extends PaxosService {
     private static final String INJECTED = "injected";
     private static final String METADATA = "mon_metadata";
 
+    /**
+     * The time for which subscribers are not told that a monitor has moved. A client drops its session with a monitor
+     * that has moved, so the reply to {@code mon set-addrs} must reach it first.
+     */
+    private static final Duration MOVE_NOTICE_DELAY = Duration.ofMillis(500);
+
+    private final Reactor reactor;
     private final Clock clock;
     private final MonSessionMap sessions;
     private MonMap map;
     private @Nullable MonMap pending;
+    private boolean hasMonitorMoved;
     private Runnable whenChanged = () -> {};
 
     /**
@@ -32,9 +42,10 @@ public final class MonmapService extends PaxosService {
      *
      * @param initial the map of a new cluster; ignored if the store has a map
      */
-    public MonmapService(KeyValueStore store, Clock clock, MonSessionMap sessions, MonMap initial) {
+    public MonmapService(KeyValueStore store, Reactor reactor, MonSessionMap sessions, MonMap initial) {
         super(PREFIX, store);
-        this.clock = clock;
+        this.reactor = reactor;
+        clock = reactor.clock();
         this.sessions = sessions;
         map = initial;
     }
@@ -121,6 +132,10 @@ public final class MonmapService extends PaxosService {
         if (committed != null && committed.epoch() > map.epoch()) {
             MonMap before = map;
             map = committed;
+            hasMonitorMoved = before.monitors().values().stream()
+                    .anyMatch(old -> old.isPlaced()
+                            && committed.rank(old.name()) >= 0
+                            && !old.addrs().equals(committed.addrs(old.name())));
             boolean same = committed.ranks().equals(before.ranks())
                     && committed.monitors().equals(before.monitors())
                     && committed.strategy() == before.strategy()
@@ -161,7 +176,13 @@ public final class MonmapService extends PaxosService {
 
     @Override
     protected void afterCommit() {
-        sessions.subscribers("monmap", this::sendMap);
+        Runnable publish = () -> sessions.subscribers("monmap", this::sendMap);
+        if (hasMonitorMoved) {
+            hasMonitorMoved = false;
+            reactor.schedule(MOVE_NOTICE_DELAY, publish);
+        } else {
+            publish.run();
+        }
     }
 
     /** Sends a subscriber the map if it is newer than the last one it received. */
