@@ -2,21 +2,21 @@ package io.spirula.host;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.MonHostParser;
+import io.spirula.common.daemon.HostAddresses;
 import io.spirula.common.msgr.LocalAddresses;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.host.disk.Membership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class HostNetwork {
     private static final int CONNECT_MILLIS = 2000;
 
     /** An address from RFC 5737 that nobody has, so that only the default route leads to it. */
-    private static final InetSocketAddress ELSEWHERE = new InetSocketAddress("203.0.113.1", 9);
+    private static final InetAddress ELSEWHERE = InetAddress.ofLiteral("203.0.113.1");
 
     /** The interfaces of container engines and hypervisors, which other machines do not reach. */
     private static final Pattern LOCAL_BRIDGES =
@@ -49,22 +49,18 @@ final class HostNetwork {
         if (last != null && isOwn(last) && !InetAddress.ofLiteral(last).isLoopbackAddress()) {
             return last;
         }
-        // Connecting a datagram socket finds the route, and sends nothing.
-        try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(peer == null ? ELSEWHERE : peer.toSocketAddress());
-            return canonical(socket.getLocalAddress());
-        } catch (IOException | UncheckedIOException noRoute) {
-            if (peer != null) {
-                throw new IOException("there is no route to the monitor at " + peer.hostPort(), noRoute);
-            }
-            return canonical(NetworkInterface.networkInterfaces()
-                    .filter(one -> !LOCAL_BRIDGES.matcher(one.getName()).matches())
-                    .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
-                    .min(Comparator.comparingInt(address -> address.getAddress().length))
-                    .orElse(InetAddress.getLoopbackAddress()));
+        HostAddresses host = HostAddresses.read();
+        if (peer != null) {
+            return canonical(host.towards(peer.toSocketAddress().getAddress())
+                    .orElseThrow(() -> new IOException("there is no route to the monitor at " + peer.hostPort())));
         }
+        Predicate<HostAddresses.Address> isShared = one -> !one.ip().isLoopbackAddress()
+                && !one.ip().isLinkLocalAddress()
+                && !LOCAL_BRIDGES.matcher(one.device()).matches();
+        return canonical(host.towards(ELSEWHERE)
+                .or(() -> host.own(isShared.and(one -> one.ip() instanceof Inet4Address), List.of()))
+                .or(() -> host.own(isShared, List.of()))
+                .orElse(InetAddress.getLoopbackAddress()));
     }
 
     /** Returns whether a machine has lost its address, or had only loopback and has a network now. */

@@ -141,6 +141,14 @@ public final class GlobalConf {
             .level("basic")
             .effect(LOCAL)
             .about("log to the standard error; unless this is set, a daemon does so if it has no log file");
+    public static final Setting<Boolean> MS_BIND_IPV4 = ALL.bool("ms_bind_ipv4", true)
+            .seeAlso("ms_bind_ipv6")
+            .effect(AT_START)
+            .about("if false, daemons take no IPv4 address; setting this and ms_bind_ipv6 to true is refused");
+    public static final Setting<Boolean> MS_BIND_IPV6 = ALL.bool("ms_bind_ipv6", false)
+            .seeAlso("ms_bind_ipv4")
+            .effect(AT_START)
+            .about("if set, whether daemons take IPv6 addresses; otherwise the networks and mon_host decide");
     public static final Setting<Long> MS_BIND_PORT_MAX =
             ALL.integer("ms_bind_port_max", INT, 7300).effect(AT_START).about("highest port that a daemon listens on");
     public static final Setting<Long> MS_BIND_PORT_MIN =

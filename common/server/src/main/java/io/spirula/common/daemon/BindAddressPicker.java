@@ -10,28 +10,25 @@ import static io.spirula.common.config.GlobalConf.PUBLIC_NETWORK;
 
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.Setting;
 import io.spirula.common.msgr.PortRange;
-import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.IpNetwork;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses a daemon's addresses and ports if the configuration does not name them. The public address is in
  * {@code public_network} and the cluster address in {@code cluster_network}. Without these options, both are the local
- * address from which the monitors are reached. An upstream Ceph daemon learns the same address from its monitor. Ceph:
- * pick_addresses.
+ * address from which the monitors are reached. An upstream Ceph daemon learns the same address from its monitor.
+ * {@link HostAddresses} tells the host's own address from floating ones. Ceph: pick_addresses.
  */
 public final class BindAddressPicker {
     private static final int LAST_PORT = 65_535;
@@ -41,21 +38,41 @@ public final class BindAddressPicker {
     /**
      * Returns the configuration with {@code public_addr} and {@code cluster_addr} set.
      *
-     * @throws ConfigException if this host has no address in a configured network
+     * @throws ConfigException if this host has no address in a configured network, or the options ask for dual stack
      */
     public static Config choose(Config config, List<EntityAddrs> monitors) {
+        HostAddresses host = HostAddresses.read();
+        List<InetAddress> routed = monitors.stream()
+                .map(monitor -> monitor.front().ip())
+                .filter(Objects::nonNull)
+                .flatMap(monitor -> host.towards(monitor).stream())
+                .toList();
+        return choose(config, host, routed);
+    }
+
+    /** Chooses among a host's addresses, of which the {@code routed} ones lead to the monitors. */
+    static Config choose(Config config, HostAddresses host, List<InetAddress> routed) {
+        IpFamilies families = IpFamilies.of(config);
         Map<String, String> chosen = new LinkedHashMap<>();
-        String front = config.get(PUBLIC_ADDR);
-        if (front.isEmpty()) {
-            String network = config.get(PUBLIC_NETWORK);
-            front = network.isEmpty() ? towards(monitors.getFirst().front()) : within("public_network", network, all());
+        String front = families.checked(PUBLIC_ADDR);
+        if (isWildcard(front)) {
+            InetAddress own = config.get(PUBLIC_NETWORK).isBlank()
+                    ? routed.stream()
+                            .filter(families::allows)
+                            .findFirst()
+                            .orElseThrow(() -> new ConfigException(
+                                    "no route to a monitor" + families.limit() + ": check mon_host and the network"))
+                    : within(families, PUBLIC_NETWORK, host, routed);
+            front = literal(own) + portOf(front);
             chosen.put("public_addr", front);
         }
-        if (config.get(CLUSTER_ADDR).isEmpty()) {
+        String back = families.checked(CLUSTER_ADDR);
+        if (isWildcard(back)) {
             // The host of a metadata server needs no address in the network of the OSDs.
-            String network = config.name().type() == EntityType.MDS ? "" : config.get(CLUSTER_NETWORK);
-            chosen.put(
-                    "cluster_addr", network.isEmpty() ? withoutPort(front) : within("cluster_network", network, all()));
+            boolean isSeparate = config.name().type() != EntityType.MDS
+                    && !config.get(CLUSTER_NETWORK).isBlank();
+            String own = isSeparate ? literal(within(families, CLUSTER_NETWORK, host, routed)) : withoutPort(front);
+            chosen.put("cluster_addr", own + portOf(back));
         }
         return config.with(chosen);
     }
@@ -63,15 +80,16 @@ public final class BindAddressPicker {
     /**
      * Returns the configuration with {@code public_addr} set from {@code public_network}, unless it names an address.
      *
-     * @throws ConfigException if this host has no address in the network
+     * @throws ConfigException if this host has no address in the network, or the options ask for dual stack
      */
     public static Config withPublic(Config config) {
-        String network = config.get(PUBLIC_NETWORK);
-        boolean isGiven =
-                !config.get(PUBLIC_ADDR).isBlank() || !config.get(PUBLIC_ADDRV).isBlank();
-        return isGiven || network.isBlank()
+        IpFamilies families = IpFamilies.of(config);
+        boolean isGiven = !families.checked(PUBLIC_ADDR).isBlank()
+                || !config.get(PUBLIC_ADDRV).isBlank();
+        return isGiven || config.get(PUBLIC_NETWORK).isBlank()
                 ? config
-                : config.with(Map.of("public_addr", within("public_network", network, all())));
+                : config.with(Map.of(
+                        "public_addr", literal(within(families, PUBLIC_NETWORK, HostAddresses.read(), List.of()))));
     }
 
     /**
@@ -90,20 +108,29 @@ public final class BindAddressPicker {
         return new PortRange((int) first, (int) last);
     }
 
-    /** Tries the listed networks in order, and returns the first of {@code addresses} that lies in one of them. */
-    static String within(String option, String networks, List<InetAddress> addresses) {
-        for (String text : networks.strip().split("[,;\\s]+")) {
-            IpNetwork network = IpNetwork.parse(text);
-            if (network == null) {
-                throw new ConfigException(option + " = '" + networks + "': '" + text + "' is not a network");
-            }
-            for (InetAddress address : addresses) {
-                if (network.contains(address)) {
-                    return literal(address);
-                }
-            }
-        }
-        throw new ConfigException("unable to find any IP address in networks '" + networks + "' (" + option + ")");
+    /** Tries the networks of an option in order, and returns the host's own address in the first that has one. */
+    private static InetAddress within(
+            IpFamilies families, Setting<String> option, HostAddresses host, List<InetAddress> routed) {
+        return families.networks(option).stream()
+                .flatMap(network -> host.own(one -> network.contains(one.ip()), routed).stream())
+                .findFirst()
+                .orElseThrow(() -> new ConfigException("unable to find any IP address in networks '"
+                        + families.config().get(option) + "' (" + option + ")" + families.limit()));
+    }
+
+    /** Returns whether an address is missing or stands for all addresses, so that no peer could connect to it. */
+    private static boolean isWildcard(String address) {
+        InetAddress ip = ipOf(address);
+        return address.isEmpty() || ip != null && ip.isAnyLocalAddress();
+    }
+
+    /** Returns the IP address in the value of an option such as {@code public_addr}, or null if it has none. */
+    static @Nullable InetAddress ipOf(String address) {
+        return IpNetwork.literal(withoutPort(address).replaceAll("[\\[\\]]", ""));
+    }
+
+    private static String portOf(String address) {
+        return address.substring(withoutPort(address).length());
     }
 
     /** Returns an address without its port. The cluster messenger must not use the public messenger's port. */
@@ -113,29 +140,6 @@ public final class BindAddressPicker {
                 ? address.indexOf("]:") + 1
                 : address.indexOf(':') == address.lastIndexOf(':') ? address.indexOf(':') : 0;
         return colon > 0 ? address.substring(0, colon) : address;
-    }
-
-    private static List<InetAddress> all() {
-        try {
-            List<InetAddress> all = new ArrayList<>();
-            NetworkInterface.networkInterfaces().forEach(i -> i.inetAddresses().forEach(all::add));
-            return all;
-        } catch (SocketException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /**
-     * Returns the local address that routes to a monitor. Connecting a datagram socket determines the route without
-     * sending anything.
-     */
-    private static String towards(EntityAddr monitor) {
-        try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(new InetSocketAddress(monitor.host(), monitor.port()));
-            return literal(socket.getLocalAddress());
-        } catch (IOException | UncheckedIOException e) {
-            throw new ConfigException("no route to the monitor at " + monitor + ": " + e.getMessage(), e);
-        }
     }
 
     private static String literal(InetAddress address) {
