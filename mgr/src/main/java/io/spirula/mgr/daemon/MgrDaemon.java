@@ -47,6 +47,9 @@ import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.crash.CrashModule;
 import io.spirula.mgr.dashboard.DashboardModule;
+import io.spirula.mgr.device.DeviceCommands;
+import io.spirula.mgr.device.DeviceHealthModule;
+import io.spirula.mgr.device.DeviceInventory;
 import io.spirula.mgr.gateway.GatewayModule;
 import io.spirula.mgr.health.GatewayHealthModule;
 import io.spirula.mgr.health.PgHealthModule;
@@ -73,7 +76,7 @@ import io.spirula.mgr.stats.DaemonReports;
 import io.spirula.mgr.stats.PgMap;
 import io.spirula.mgr.status.DaemonConfigCommands;
 import io.spirula.mgr.status.FsStatusCommand;
-import io.spirula.mgr.status.ServiceAndDeviceCommands;
+import io.spirula.mgr.status.ServiceCommands;
 import io.spirula.mgr.volumes.VolumesModule;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -220,6 +223,9 @@ public final class MgrDaemon implements MonToMgrInterface {
         boolean needsKeys = !context.authSettings().serviceMethods().contains(AuthMethod.NONE);
         GatewayModule gateways =
                 modules.add("gateways", r -> new GatewayModule(store(), reports.services(), needsKeys, config, clock));
+        modules.add(
+                "devicehealth",
+                r -> new DeviceHealthModule(new DeviceInventory(cluster, reports.smart(), clock), config));
         modules.add("crash", r -> new CrashModule(store(), config, clock));
 
         modules.add(
@@ -264,7 +270,8 @@ public final class MgrDaemon implements MonToMgrInterface {
         new OsdSafetyCommands(cluster, monitor, pgMap).register(catalog);
         catalog.on("osd status", new OsdStatusCommand(cluster, pgMap)::handle);
         catalog.on("fs status", new FsStatusCommand(cluster, pgMap, reports.mdsCounters())::handle);
-        new ServiceAndDeviceCommands(monitor, pgMap, reports.services()).register(catalog);
+        new ServiceCommands(pgMap, reports.services()).register(catalog);
+        new DeviceCommands(monitor, new DeviceInventory(cluster, reports.smart(), clock)).register(catalog);
         new DaemonConfigCommands(cluster, reports.configs(), List.of(context.monitorConfig(), config))
                 .register(catalog);
         return catalog;

@@ -17,6 +17,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdState;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.Message;
@@ -117,6 +118,7 @@ public final class DaemonServer implements Dispatcher {
             reports.pgMap().follow(map, clock.now());
             // The connection of an OSD that hangs or has lost power stays open.
             reports.health().forgetIf(this::isDownOsd);
+            reports.smart().retain(osd -> map.exists(osd) && !map.osd(osd).has(OsdState.DESTROYED));
         }
     }
 
@@ -277,6 +279,10 @@ public final class DaemonServer implements Dispatcher {
                 reports.health().apply(peer.name(), counts ? m.healthMetrics() : List.of());
                 if (isOsd(connection)) {
                     imageLoads.accept(RbdImageIoStats.reported(m));
+                    int osd = OsdIdParser.of(peer.name());
+                    if (m.daemonStatus() != null && cluster.osdMap().exists(osd)) {
+                        reports.smart().apply(osd, m.daemonStatus());
+                    }
                 } else if (peer.name().type() == EntityType.MDS) {
                     reports.mdsCounters().apply(peer.globalId(), m, clock.nanoTime());
                 }

@@ -9,6 +9,7 @@ public record DaemonReports(
         DaemonSlowOps health,
         ReportedDaemonConfigs configs,
         MdsPerfCounters mdsCounters,
+        SmartReports smart,
         ServiceDaemonRegistry services) {
     public DaemonReports(Clock clock) {
         this(
@@ -16,12 +17,14 @@ public record DaemonReports(
                 new DaemonSlowOps(),
                 new ReportedDaemonConfigs(),
                 new MdsPerfCounters(),
+                new SmartReports(),
                 new ServiceDaemonRegistry(clock));
     }
 
     public void clear() {
         pgMap.clear();
         mdsCounters.clear();
+        smart.clear();
         health.clear();
         configs.clear();
         services.clear();

@@ -71,7 +71,7 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
     }
 
     /** Returns whether a text has the form of a daemon's name, with any type. */
-    static boolean isDaemonName(String who) {
+    public static boolean isDaemonName(String who) {
         return who.indexOf('.') > 0;
     }
 

@@ -47,6 +47,9 @@ public class TestMonitor {
     private @Nullable Config managerConfig;
     private long tid;
 
+    /** The metadata with which the next OSD boots. */
+    public Map<String, String> osdMetadata = Map.of("hostname", "here");
+
     public TestMonitor() {
         this(new MemoryKeyValueStore(), true);
     }
@@ -160,16 +163,7 @@ public class TestMonitor {
         EntityAddrs cluster = EntityAddrs.of(EntityAddr.msgr2("127.0.0.1", 7100 + osd, 7));
         int knownEpoch = daemon.osdmap().map().epoch();
         monitor.dispatch(
-                c,
-                new OsdBoot(
-                        knownEpoch,
-                        superblock,
-                        cluster,
-                        cluster,
-                        1,
-                        cluster,
-                        Map.of("hostname", "here"),
-                        Elector.FEATURES));
+                c, new OsdBoot(knownEpoch, superblock, cluster, cluster, 1, cluster, osdMetadata, Elector.FEATURES));
         reactor.settle();
         return c;
     }

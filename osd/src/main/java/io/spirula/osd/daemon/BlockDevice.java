@@ -13,8 +13,8 @@ import java.util.TreeSet;
 /**
  * The block device under an OSD's directory, as the kernel describes it. Ceph: BlkDev, KernelDevice::open.
  *
- * @param disks the physical disks: a partition's whole disk, the disks below a logical volume; empty if the file system
- *     has no block device
+ * @param disks the physical disks: a partition's whole disk, the disks below a logical volume or a RAID; empty if the
+ *     file system has no block device
  * @param rotational whether the kernel reports a rotating disk; also true if the kernel reports nothing, as in Ceph
  */
 record BlockDevice(SortedSet<String> disks, boolean rotational) {
@@ -24,9 +24,14 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
 
     /** Returns the device that holds the data of the OSD in a directory. */
     static BlockDevice under(Path directory) {
+        Path data = directory.resolve("store/block"); // may be a link to a device, or to a file elsewhere
+        return holding(Files.exists(data) ? data : directory);
+    }
+
+    /** Returns the device that holds a file, or that the file is. */
+    static BlockDevice holding(Path file) {
         try {
-            Path data = directory.resolve("store/block"); // may be a link to a device, or to a file elsewhere
-            return of(entry(Files.exists(data) ? data : directory));
+            return of(entry(file));
         } catch (IOException | UnsupportedOperationException e) {
             return UNKNOWN;
         }
@@ -103,7 +108,7 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
 
     private static void addDisks(Path disk, SortedSet<String> disks, int layers) throws IOException {
         String name = String.valueOf(disk.getFileName());
-        if (!name.startsWith("dm-") || layers == 0) {
+        if (!name.matches("dm-.*|md.*|bcache.*") || layers == 0) {
             disks.add(name);
             return;
         }

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,8 @@ final class MgrStatsReporter {
     private MgrMap manager = MgrMap.EMPTY;
     private @Nullable Connection connection;
     private Reactor.@Nullable Timer timer;
+    private Supplier<Map<String, String>> smart = Map::of;
+    private Map<String, String> reportedSmart = Map.of();
     private boolean soon;
     private boolean stopped;
     private long sequence;
@@ -92,6 +95,7 @@ final class MgrStatsReporter {
         Connection fresh = core.network.clients().connect(EntityType.MGR, addrs);
         connection = fresh;
         filter.reset();
+        reportedSmart = Map.of();
         fresh.send(new MgrOpen(Integer.toString(core.whoami), "osd", null, config.whole(), Bytes.EMPTY));
         changed();
     }
@@ -101,6 +105,17 @@ final class MgrStatsReporter {
         if (from == connection) {
             images.watch(RbdImageIoStats.queried(message));
         }
+    }
+
+    void setSmartReports(Supplier<Map<String, String>> source) {
+        smart = source;
+    }
+
+    /** Returns the disks' SMART data, or null if the manager has it. Ceph's OSDs leave this field of a report empty. */
+    private @Nullable Map<String, String> changedSmart() {
+        Map<String, String> before = reportedSmart;
+        reportedSmart = smart.get();
+        return reportedSmart.equals(before) ? null : reportedSmart;
     }
 
     RbdImageIoCounters images() {
@@ -184,7 +199,7 @@ final class MgrStatsReporter {
                 MgrReport.NO_COUNTERS,
                 List.of(),
                 "osd",
-                null,
+                changedSmart(),
                 List.of(slowOps()),
                 config.changes(),
                 RbdImageIoStats.report(images.take())));

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -284,6 +285,11 @@ public final class OsdDaemon {
     /** Sets the source of the host's load average per processor. Scheduled scrubs wait while it is above a limit. */
     public void setLoadAverage(DoubleSupplier average) {
         loadAverage = average;
+    }
+
+    /** Sets the source of the disks' SMART data, which goes to the manager. The source must not block. */
+    public void setSmartReports(Supplier<Map<String, String>> source) {
+        host.reports.setSmartReports(source);
     }
 
     /** Returns the commands for the admin socket. */

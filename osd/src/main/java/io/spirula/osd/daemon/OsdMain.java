@@ -121,6 +121,11 @@ public final class OsdMain {
         }
 
         @Override
+        public List<PhysicalDisk> disks() {
+            return OsdStoreMetadataReport.disks(dataDir, device);
+        }
+
+        @Override
         public long requestBytes(long usual) {
             return memory.requestBytes(usual);
         }

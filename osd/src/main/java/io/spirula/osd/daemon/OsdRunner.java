@@ -66,6 +66,11 @@ public final class OsdRunner {
             return OsdSettings.of(config, host, metadata);
         }
 
+        /** Returns the disks whose health the OSD reports. */
+        default List<PhysicalDisk> disks() {
+            return List.of();
+        }
+
         /** Returns the limit for the clients' requests in memory. */
         default long requestBytes(long usual) {
             return usual;
@@ -136,7 +141,8 @@ public final class OsdRunner {
                 central, monitors.stream().map(MonInfo::addrs).toList()));
         OsdSettings plain = plainSettings(config);
         try (MetricsEndpoint metrics =
-                new MetricsEndpoint(config, plain.publicAddr().host())) {
+                        new MetricsEndpoint(config, plain.publicAddr().host());
+                SmartCollector smart = SmartCollector.start(medium.disks())) {
             RandomGenerator random = new SecureRandom();
             PortRange ports = BindAddressPicker.ports(config);
             var env = new OsdDaemon.OsdDependencies(
@@ -158,6 +164,7 @@ public final class OsdRunner {
             OsdDaemon daemon = DaemonOwner.on(reactor, () -> {
                 OsdDaemon started = new OsdDaemon(env);
                 started.setLoadAverage(HostMetadata::loadPerProcessor);
+                started.setSmartReports(smart::reports);
                 started.start();
                 return started;
             });

@@ -14,8 +14,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,13 +41,39 @@ final class OsdStoreMetadataReport {
         Files.writeString(directory.resolve("ceph_version_when_created"), ReportedCephVersion.LONG + "\n");
     }
 
+    /** Returns the disks under the data and the database. */
+    static List<PhysicalDisk> disks(Path directory, BlockDevice data) {
+        SortedSet<String> names = new TreeSet<>(data.disks());
+        Path database = directory.resolve("store/block.db");
+        // Without that link, the database is in the directory, which may be on another disk than a raw data device.
+        names.addAll(BlockDevice.holding(Files.isSymbolicLink(database) ? database : directory.resolve("store"))
+                .disks());
+        return names.stream().map(name -> PhysicalDisk.read(Path.of("/"), name)).toList();
+    }
+
+    /** Returns the entries that name the disks. Ceph has all but those for models and serial numbers. */
+    static Map<String, String> names(List<PhysicalDisk> disks) {
+        return Map.of(
+                "devices", disks.stream().map(PhysicalDisk::dev).collect(Collectors.joining(",")),
+                "device_ids", byDev(disks, PhysicalDisk::id),
+                "device_paths", byDev(disks, PhysicalDisk::path),
+                "device_models", byDev(disks, PhysicalDisk::model),
+                "device_serials", byDev(disks, PhysicalDisk::serial));
+    }
+
+    private static String byDev(List<PhysicalDisk> disks, Function<PhysicalDisk, String> value) {
+        return disks.stream()
+                .filter(disk -> !value.apply(disk).isEmpty())
+                .map(disk -> disk.dev() + "=" + value.apply(disk))
+                .collect(Collectors.joining(","));
+    }
+
     static SortedMap<String, String> read(Path directory, BlockDevice device) {
         SortedMap<String, String> metadata = new TreeMap<>();
         metadata.put("osd_data", directory.toString());
         metadata.put("osdspec_affinity", "");
-        metadata.put("devices", String.join(",", device.disks()));
-        metadata.put("device_ids", "");
-        metadata.put("device_paths", "");
+        metadata.putAll(names(disks(directory, device)));
+        metadata.put("bluestore_bdev_devices", String.join(",", device.disks()));
         Path database = directory.resolve("store/block.db");
         if (Files.isSymbolicLink(database)) {
             BlockDevice fast = BlockDevice.under(database);

@@ -76,6 +76,10 @@ public final class MgrConf {
                     "mgr/dashboard/ssl_server_port", INT, 8443)
             .flags("runtime")
             .about("port of the management API with TLS");
+    public static final Setting<Boolean> MGR_DEVICEHEALTH_ENABLE_MONITORING = ALL.bool(
+                    "mgr/devicehealth/enable_monitoring", true)
+            .flags("runtime")
+            .about("raise DEVICE_HEALTH for disks whose SMART data is bad");
     public static final Setting<Boolean> MGR_PG_AUTOSCALER_NOAUTOSCALE =
             ALL.bool("mgr/pg_autoscaler/noautoscale", false).about("disable the autoscaler for all pools");
     public static final Setting<Duration> MGR_PG_AUTOSCALER_SLEEP_INTERVAL =

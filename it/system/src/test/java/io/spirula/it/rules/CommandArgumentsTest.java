@@ -46,8 +46,8 @@ class CommandArgumentsTest {
     /** Stands for a variable part in the constant of a concatenation. */
     private static final String VARIABLE = "\1";
 
-    /** The commands that are always refused, or that list devices, of which there are none. */
-    private static final String FIXED_ANSWER = "heap|osd tier (add|add-cache|cache-mode)|device ls-by-host";
+    /** The commands that are always refused. */
+    private static final String FIXED_ANSWER = "heap|osd tier (add|add-cache|cache-mode)";
 
     /** The settings that work or are refused, by their command. Add one only together with the code that honors it. */
     private static final Map<String, String> HONORED = Map.of(

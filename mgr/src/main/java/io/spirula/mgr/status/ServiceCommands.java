@@ -5,47 +5,19 @@ import static io.spirula.common.control.CommandPreconditions.invalidIf;
 import io.spirula.common.command.CommandHandlerResult;
 import io.spirula.common.command.CommandInvocation;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.CommandOutputFormats;
 import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.format.NumberFormats;
-import io.spirula.common.format.TextTable;
 import io.spirula.common.pg.ObjectStats;
-import io.spirula.common.types.Errno;
-import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.stats.PgMap;
 import io.spirula.mgr.stats.ServiceDaemonRegistry;
 import java.util.List;
 
-/** The commands for services, devices and I/O rates. Sources: mgr/DaemonServer.cc, pybind/mgr/devicehealth, iostat. */
-public record ServiceAndDeviceCommands(LocalMonitorClient monitor, PgMap pgMap, ServiceDaemonRegistry serviceDaemons) {
+/** The commands for services and I/O rates. Sources: mgr/DaemonServer.cc, pybind/mgr/iostat. */
+public record ServiceCommands(PgMap pgMap, ServiceDaemonRegistry serviceDaemons) {
     public void register(CommandCatalog commands) {
         commands.json("service dump", c -> serviceDaemons.dump());
         commands.json("service status", c -> serviceDaemons.status());
-        commands.on("device ls", c -> noDevices(c, "DEVICE", "HOST:DEV", "DAEMONS", "WEAR", "LIFE EXPECTANCY"));
-        commands.on(
-                "device info",
-                c -> CommandHandlerResult.refused(Errno.ENOENT, "device " + c.string("devid") + " not found"));
-        commands.on("device ls-by-daemon", ServiceAndDeviceCommands::devicesOf);
-        commands.on("device ls-by-host", c -> noDevices(c, "DEVICE", "DEV", "DAEMONS", "EXPECTED FAILURE"));
-        commands.on("device monitoring on", c -> monitoring(true));
-        commands.on("device monitoring off", c -> monitoring(false));
         commands.on("iostat", this::iostat);
-    }
-
-    private CommandHandlerResult monitoring(boolean on) {
-        monitor.setOption("mgr", "mgr/devicehealth/enable_monitoring", Boolean.toString(on));
-        return CommandHandlerResult.committed("");
-    }
-
-    private static CommandHandlerResult noDevices(CommandInvocation call, String... headings) {
-        return CommandOutputFormats.of(call, new TextTable(headings)::toString, List::of);
-    }
-
-    private static CommandHandlerResult devicesOf(CommandInvocation call) {
-        invalidIf(
-                !DaemonConfigCommands.isDaemonName(call.string("who")),
-                call.string("who") + " is not a valid daemon name");
-        return noDevices(call, "DEVICE", "HOST:DEV", "EXPECTED FAILURE");
     }
 
     /**
