@@ -1,5 +1,6 @@
 package io.spirula.host;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.admin.DaemonLogControl;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.daemon.DaemonOwner;
@@ -7,6 +8,7 @@ import io.spirula.host.daemon.HostMemory;
 import io.spirula.host.daemon.Supervisor;
 import io.spirula.host.disk.DiskSet;
 import io.spirula.host.disk.Membership;
+import io.spirula.host.plan.ClusterCommand;
 import io.spirula.host.plan.ClusterState;
 import io.spirula.host.plan.Layout;
 import io.spirula.host.plan.MonitorPlan;
@@ -38,6 +40,7 @@ public final class Server {
     private final Map<String, String> failures = new HashMap<>();
     private volatile RgwMain.@Nullable Started listening;
     private @Nullable Supervisor gateway;
+    private boolean hasForgottenGateway;
     private boolean hasMds;
     private boolean hasStarted;
 
@@ -120,10 +123,25 @@ public final class Server {
         if (isManaged) {
             attempt("set the console up", () -> console.update(cluster, machine, listening));
         }
+        if (!options.hasGateway() && !hasForgottenGateway) {
+            attempt("remove this host's gateway", () -> forgetGateway(cluster.admin(), machine.host()));
+        }
         if (state.isCoordinator(machine.host())) {
             attempt("remove a monitor", () -> MonitorPlan.of(state).removal().ifPresent(cluster.admin()::change));
             attempt("add redundancy to the pools", () -> PoolPlan.next(state).forEach(cluster.admin()::change));
         }
+    }
+
+    /** Tells the manager that the gateway which an earlier run of this server had is no longer expected. */
+    private void forgetGateway(ClusterAdmin admin, String hostName) {
+        for (JsonNode known : admin.ask(ClusterCommand.of("rgw gateway ls"))) {
+            if (known.path("key").asText().equals("client.rgw." + hostName)
+                    && known.path("deployment").asText().equals("server")) {
+                admin.change(ClusterCommand.of(
+                        "rgw gateway rm", "name", known.path("name").asText()));
+            }
+        }
+        hasForgottenGateway = true;
     }
 
     private void startServices(ClusterLink.Snapshot cluster) {

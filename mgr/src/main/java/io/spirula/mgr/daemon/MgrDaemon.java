@@ -52,6 +52,7 @@ import io.spirula.mgr.device.DeviceHealthModule;
 import io.spirula.mgr.device.DeviceInventory;
 import io.spirula.mgr.gateway.GatewayModule;
 import io.spirula.mgr.health.GatewayHealthModule;
+import io.spirula.mgr.health.MonitorHealthModule;
 import io.spirula.mgr.health.PgHealthModule;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
@@ -78,6 +79,7 @@ import io.spirula.mgr.status.DaemonConfigCommands;
 import io.spirula.mgr.status.FsStatusCommand;
 import io.spirula.mgr.status.ServiceCommands;
 import io.spirula.mgr.volumes.VolumesModule;
+import io.spirula.mgr.webhook.WebhookModule;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -209,6 +211,7 @@ public final class MgrDaemon implements MonToMgrInterface {
     private void addPgModules(Config config, Clock clock) {
         PgMap pgMap = reports.pgMap();
         modules.add("pg_health", r -> new PgHealthModule(cluster, pgMap, reports.health(), config, clock));
+        modules.add("monitor_health", r -> new MonitorHealthModule(cluster, config));
         modules.add("what_if", r -> new WhatIfModule(cluster, monitor, pgMap, r));
         modules.add("gateway_health", r -> new GatewayHealthModule(reports.services()));
         modules.add(
@@ -218,7 +221,7 @@ public final class MgrDaemon implements MonToMgrInterface {
         modules.add("balancer", r -> new BalancerModule(cluster, pgMap, monitor, config, r, ZoneId.systemDefault()));
     }
 
-    /** Adds the modules for gateways, crash, dashboard, volumes, rbd_support and prometheus. Returns the last one. */
+    /** Adds the modules that serve operators and clients, such as dashboard and volumes. Returns prometheus. */
     private PrometheusModule addServiceModules(Config config, Clock clock) {
         boolean needsKeys = !context.authSettings().serviceMethods().contains(AuthMethod.NONE);
         GatewayModule gateways =
@@ -226,6 +229,8 @@ public final class MgrDaemon implements MonToMgrInterface {
         modules.add(
                 "devicehealth",
                 r -> new DeviceHealthModule(new DeviceInventory(cluster, reports.smart(), clock), config));
+        modules.add(
+                "health_webhook", r -> new WebhookModule(store(), env.clients().webhook(), r, env.random()));
         modules.add("crash", r -> new CrashModule(store(), config, clock));
 
         modules.add(

@@ -5,6 +5,8 @@ import io.spirula.mgr.rbd.RbdBackend;
 import io.spirula.mgr.rbd.client.LibradosRbdBackend;
 import io.spirula.mgr.volumes.SubvolumeBackend;
 import io.spirula.mgr.volumes.client.CephFsSubvolumeBackend;
+import io.spirula.mgr.webhook.WebhookClient;
+import io.spirula.mgr.webhook.client.HttpWebhookClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,12 +14,21 @@ import org.jspecify.annotations.Nullable;
  * factory is null, its module refuses the commands that need the client.
  */
 public record ModuleClientFactories(
-        RbdBackend.@Nullable RbdBackendFactory images, SubvolumeBackend.@Nullable SubvolumeBackendFactory subvolumes) {
+        RbdBackend.@Nullable RbdBackendFactory images,
+        SubvolumeBackend.@Nullable SubvolumeBackendFactory subvolumes,
+        WebhookClient webhook) {
     /** The production clients, which connect to the cluster over the network and run their own threads. */
     public static final ModuleClientFactories REAL = on(ClientRuntime.real());
 
     /** No clients, for a manager that must not start a thread. */
     public static final ModuleClientFactories NONE = new ModuleClientFactories(null, null);
+
+    /** Creates the factories with the real client for webhooks, which starts no thread until a webhook is set. */
+    public ModuleClientFactories(
+            RbdBackend.@Nullable RbdBackendFactory images,
+            SubvolumeBackend.@Nullable SubvolumeBackendFactory subvolumes) {
+        this(images, subvolumes, new HttpWebhookClient());
+    }
 
     /** Returns the factories of clients that take their threads and their network from a runtime. */
     public static ModuleClientFactories on(ClientRuntime runtime) {

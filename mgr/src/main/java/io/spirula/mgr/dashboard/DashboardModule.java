@@ -1,5 +1,7 @@
 package io.spirula.mgr.dashboard;
 
+import static io.spirula.common.config.MgrConf.MGR_CERTIFICATE_WARN_PERIOD;
+
 import io.spirula.common.admin.http.BlockingHttpPort;
 import io.spirula.common.admin.http.ServerCertificate;
 import io.spirula.common.config.Config;
@@ -7,6 +9,7 @@ import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.ReadBalanceScore;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.console.ConsoleSite;
@@ -17,6 +20,7 @@ import io.spirula.mgr.cluster.LocalMonitorClient;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.dashboard.account.DashboardUserCommands;
 import io.spirula.mgr.dashboard.account.DashboardUserStore;
+import io.spirula.mgr.health.CertificateExpiry;
 import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.progress.ProgressTracker;
@@ -27,6 +31,9 @@ import io.spirula.mgr.status.FsStatusCommand;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +61,10 @@ public final class DashboardModule implements ManagerModule {
     private @Nullable BlockingHttpPort server;
     private @Nullable S3Proxy proxy;
     private @Nullable DashboardServerSettings applied;
+
+    /** The end of the certificate that the server has; null without a server or without TLS. */
+    private @Nullable Instant certificateExpires;
+
     /**
      * The last logged error from starting the HTTP server, or an empty string. The same error is not logged twice in a
      * row.
@@ -130,10 +141,13 @@ public final class DashboardModule implements ManagerModule {
         try {
             InetSocketAddress address = settings.socketAddress();
             SSLContext context = context(settings);
+            Bytes chain = settings.certificate();
+            Instant expires = chain == null ? null : new ServerCertificate(chain.utf8(), "").expires();
             deactivate();
             BlockingHttpPort started = BlockingHttpPort.listen(address, context, api(settings));
             server = started;
             applied = settings;
+            certificateExpires = expires;
             uri = uri(settings, started.address());
             monitor.log(LogEntry.Level.INFO, "The management API serves " + uri);
         } catch (IOException | IllegalArgumentException e) {
@@ -147,6 +161,20 @@ public final class DashboardModule implements ManagerModule {
             monitor.log(LogEntry.Level.ERROR, failure);
         }
         reported = failure;
+    }
+
+    @Override
+    public void check(Consumer<HealthCheck> checks) {
+        if (certificateExpires != null) {
+            new CertificateExpiry(
+                            config.get(MGR_CERTIFICATE_WARN_PERIOD),
+                            reactor.clock().now())
+                    .check(
+                            checks,
+                            "DASHBOARD_CERTIFICATE_EXPIRING",
+                            "the console",
+                            Map.of("the console", certificateExpires));
+        }
     }
 
     private static @Nullable SSLContext context(DashboardServerSettings settings) throws IOException {
@@ -208,6 +236,7 @@ public final class DashboardModule implements ManagerModule {
         proxy = null;
         server = null;
         applied = null;
+        certificateExpires = null;
         uri = "";
     }
 }

@@ -36,6 +36,10 @@ public final class TestManager extends TestMonitor {
         this(store, isNew, new ManagerEnvironment(ModuleClientFactories.NONE));
     }
 
+    public TestManager(KeyValueStore store, boolean isNew, ModuleClientFactories clients) {
+        this(store, isNew, new ManagerEnvironment(clients));
+    }
+
     private TestManager(KeyValueStore store, boolean isNew, ManagerEnvironment environment) {
         super(store, isNew, environment.reactor, environment::createManager);
         this.environment = environment;

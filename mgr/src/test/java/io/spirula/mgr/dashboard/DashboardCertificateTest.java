@@ -75,6 +75,21 @@ class DashboardCertificateTest {
     }
 
     @Test
+    void healthWarnsOfACertificateNearItsEnd() {
+        enable();
+        mon.pass(TICK);
+        assertThat(run("{'prefix':'health'}")).doesNotContain("certificate");
+
+        Instant issued = mon.reactor.clock().now().minus(Duration.ofDays(3645));
+        ServerCertificate old = ServerCertificate.selfSigned("a", List.of(), issued, BigInteger.ONE);
+        set("certificate", old.chain());
+        set("certificate-key", old.key());
+        mon.pass(TICK);
+        assertThat(run("{'prefix':'health','detail':'detail'}"))
+                .contains("DASHBOARD_CERTIFICATE_EXPIRING", "expires in 4d");
+    }
+
+    @Test
     void aWrongCertificateDoesNotKeepAServerWithoutTlsOpen() {
         configure("ssl", "false");
         enable();

@@ -310,6 +310,9 @@ public final class MonConf {
                     "mon_warn_on_crush_straw_calc_version_zero", true)
             .services("mgr")
             .about("warn if CRUSH's straw_calc_version is 0");
+    public static final Setting<Boolean> MON_WARN_ON_HOST_REDUNDANCY = ALL.bool("mon_warn_on_host_redundancy", true)
+            .services("mgr")
+            .about("warn if a cluster of three or more hosts would lose its quorum with one host");
     public static final Setting<Boolean> MON_WARN_ON_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED = ALL.bool(
                     "mon_warn_on_insecure_global_id_reclaim_allowed", true)
             .services("mon")

@@ -82,6 +82,7 @@ public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> moni
             mon osd reporter subtree level = osd
             mon allow pool delete = true
             mon allow pool size one = true
+            mon warn on host redundancy = false
             mon warn on insecure global id reclaim = false
             mon warn on insecure global id reclaim allowed = false
             """.formatted(
